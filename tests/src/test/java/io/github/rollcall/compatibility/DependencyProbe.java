@@ -12,9 +12,9 @@ import io.github.rollcall.etcdcluster.ClusterOptions;
 import io.github.rollcall.etcdcluster.EtcdClusterService;
 import io.github.rollcall.etcdcluster.ScalingGroupReader;
 import io.github.rollcall.etcdcluster.backup.BackupOptions;
-import io.github.rollcall.lbmanager.DesiredState;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.membership.BalancerKey;
@@ -88,7 +88,7 @@ final class DependencyProbe extends Tool implements Monitored {
                 return Group.find(aws.clients(), cluster, etcd);
             }
             case "etcd" -> {
-                DesiredState keys = new DesiredState("/lbManager");
+                KeyIndex keys = new KeyIndex("/lbManager");
                 try (EtcdConnection connection = etcd.connect(Duration.ofMinutes(1))) {
                     new PrefixWatcher(connection, "/lbManager/", Duration.ofMinutes(1), keys::apply, reset -> {})
                             .readOnce();

@@ -9,7 +9,6 @@ import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.ScriptedHealth;
 import io.github.rollcall.process.ChangeHistory;
-import io.github.rollcall.tool.internal.SystemdNotifier;
 import io.github.rollcall.tool.internal.SystemdStop;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,13 +85,7 @@ class TurnWaitTest {
                 new ChangeHistory(),
                 Map.of(),
                 host);
-        SystemdNotifier notifier = new SystemdNotifier() {
-            @Override
-            protected void tellSystemd(String message) {
-                notifications.add(message);
-            }
-        };
-        SystemdStop systemd = new SystemdStop(notifier, Map.of("INVOCATION_ID", "a1"), root);
+        SystemdStop systemd = new SystemdStop(notifications::add, Map.of("INVOCATION_ID", "a1"), root);
         OutageMark mark = new OutageMark(Map.of(), root, host);
         TurnWait wait = new TurnWait(
                 List.of(target), new TimingOptions(), systemd, mark, Period.endless(host), host::start, text -> {});

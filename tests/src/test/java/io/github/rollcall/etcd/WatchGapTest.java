@@ -3,8 +3,6 @@ package io.github.rollcall.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.etcd.internal.WatchGap;
-import io.github.rollcall.etcd.internal.WatcherDetails;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,11 +18,7 @@ class WatchGapTest extends PrefixWatcherScene {
         try (EtcdConnection connection = new EtcdOptions().connect(List.of(proxy.url()), Duration.ofMinutes(1))) {
             proxy.muteWatches();
             watcher = new PrefixWatcher(
-                    connection,
-                    P,
-                    Duration.ofMinutes(1),
-                    changes -> gaps.add(WatcherDetails.gapOf(watcher)),
-                    reason -> {});
+                    connection, P, Duration.ofMinutes(1), changes -> gaps.add(watcher.gap()), reason -> {});
             watcher.readOnce();
 
             etcd.put(A, "");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.lbmanager.DesiredMembers.Key;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.MemberKey;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,8 +48,8 @@ class DesiredMembersTest {
     private static Key key(String text) {
         String[] keyAndRevision = text.split("@");
         String key = PREFIX + keyAndRevision[0];
-        MembershipKey parsed = MembershipKey.parse(key);
-        return new Key(key, parsed.memberClass(), parsed.member(), Long.parseLong(keyAndRevision[1]));
+        MemberKey parsed = MemberKey.parse(key);
+        return new Key(key, parsed.balancer().memberClass(), parsed.member(), Long.parseLong(keyAndRevision[1]));
     }
 
     private static Stream<String> words(String text) {

@@ -3,6 +3,9 @@ package io.github.rollcall.lbmanager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.membership.BalancerKey;
+import io.github.rollcall.membership.MemberKey;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,9 +32,9 @@ class MembershipKeyTest {
         "route53/us-east-1/Z1/*.example.com/single/fd00::5,    route53/us-east-1/Z1/*.example.com, fd00::5",
     })
     void aKeyGivesAMember(String key, String balancer, String member) {
-        MembershipKey parsed = MembershipKey.parse(key);
+        MemberKey parsed = MemberKey.parse(key);
 
-        assertThat(parsed.balancer()).hasToString(balancer);
+        assertThat(LoadBalancerId.of(parsed.balancer())).hasToString(balancer);
         assertThat(parsed.member()).hasToString(member);
     }
 
@@ -68,16 +71,15 @@ class MembershipKeyTest {
                 "route53/us-east-1/Z1/www.com/multiple/i-1,       'i-1' is not an instance id",
             })
     void aMalformedKeyGivesOneSentence(String key, String sentence) {
-        assertThatThrownBy(() -> MembershipKey.parse(key))
+        assertThatThrownBy(() -> MemberKey.parse(key))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(sentence);
     }
 
     @Test
     void whatAnInstanceAnnouncesItselfUnderNamesNoMember() {
-        MembershipKey key = MembershipKey.parseBalancer("elb/us-east-1/web/multiple");
+        BalancerKey key = BalancerKey.parse("elb/us-east-1/web/multiple");
 
-        assertThat(key.member()).isNull();
-        assertThat(key.balancer()).hasToString("elb/us-east-1/web");
+        assertThat(LoadBalancerId.of(key)).hasToString("elb/us-east-1/web");
     }
 }

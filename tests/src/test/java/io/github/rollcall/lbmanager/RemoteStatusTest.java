@@ -48,9 +48,7 @@ class RemoteStatusTest extends LbManagerFixture {
                 .contains("malformed key /lbManager/elb/us-east-1/" + web + "/multiple/typo-1 is ignored")
                 .contains("multiple/typo-2 is ignored: 'typo-2' is not an instance id");
         assertThat(get("/")).contains("Load balancers", "2 desired, 0 registered", "Leader", "Last sync");
-        assertThat(get("/metrics"))
-                .contains("# HELP rollcall_lb_syncs_total Deprecated")
-                .contains("rollcall_lb_syncs_total{load_balancer=\"elb/us-east-1/no-such\"} 0.0");
+        assertThat(get("/metrics")).contains("rollcall_lb_changes_total{load_balancer=\"elb/us-east-1/no-such\"} 0.0");
     }
 
     @Test

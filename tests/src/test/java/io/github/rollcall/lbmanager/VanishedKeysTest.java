@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.KeyRevisions;
 import io.github.rollcall.etcd.PrefixWatcher;
-import io.github.rollcall.etcd.internal.WatchGap;
+import io.github.rollcall.etcd.WatchGap;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
 import io.github.rollcall.lbmanager.internal.keys.VanishedKeys;

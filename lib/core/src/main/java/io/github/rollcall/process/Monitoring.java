@@ -7,7 +7,6 @@ import io.github.rollcall.tool.MissingDependency;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
-import io.github.rollcall.tool.internal.SystemdNotifier;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** What a daemon shows of itself while it runs: over HTTP, see {@link StatusServer}, and to systemd, by sd_notify(3). Thread-safe. */
-public final class Monitoring extends SystemdNotifier implements AutoCloseable {
+public final class Monitoring implements AutoCloseable {
     private final String tool;
     private final InetSocketAddress address;
     private final Map<String, String> environment;
@@ -88,8 +87,8 @@ public final class Monitoring extends SystemdNotifier implements AutoCloseable {
         }
     }
 
-    @Override
-    protected void tellSystemd(String message) {
+    /** Sends the assignments of sd_notify(3), if systemd expects notifications. */
+    public void tellSystemd(String message) {
         String socket = environment.getOrDefault("NOTIFY_SOCKET", "");
         if (socket.isEmpty()) {
             return;

@@ -3,7 +3,7 @@ package io.github.rollcall.lbmanager.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.KeyRevisions;
-import io.github.rollcall.etcd.internal.WatchGap;
+import io.github.rollcall.etcd.WatchGap;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.lbmanager.ChangeRules;

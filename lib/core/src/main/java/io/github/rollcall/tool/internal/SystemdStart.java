@@ -3,11 +3,12 @@ package io.github.rollcall.tool.internal;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** The start of a daemon with these variables, as its systemd unit sees it. */
 @NullMarked
-public record SystemdStart(SystemdNotifier notifier, Map<String, String> environment, Timeline timeline) {
+public record SystemdStart(Consumer<String> notifier, Map<String, String> environment, Timeline timeline) {
     /** The start may last this long after the last request. A request never shortens {@code TimeoutStartSec=}. */
     private static final Duration EXTENSION = Duration.ofSeconds(30);
 
@@ -22,7 +23,7 @@ public record SystemdStart(SystemdNotifier notifier, Map<String, String> environ
         timeline.repeat("start timeout", SystemdStop.REPEAT, () -> {
             boolean isStarting = !isOver.getAsBoolean();
             if (isStarting && isNeeded.getAsBoolean()) {
-                notifier.tellSystemd("EXTEND_TIMEOUT_USEC=" + EXTENSION.toMillis() * 1_000);
+                notifier.accept("EXTEND_TIMEOUT_USEC=" + EXTENSION.toMillis() * 1_000);
             }
             return isStarting;
         });

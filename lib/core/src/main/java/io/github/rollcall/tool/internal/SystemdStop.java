@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,12 +28,12 @@ public final class SystemdStop {
     /** A unit that is still starting looks for its stop once per second. */
     private static final Duration LATEST_MARK = Duration.ofSeconds(5);
 
-    private final SystemdNotifier notifier;
+    private final Consumer<String> notifier;
     private final Optional<String> invocation;
     private final Path root;
 
     /** Creates the view of a process with these variables and this root folder. Outside systemd, no stop has a mark. */
-    public SystemdStop(SystemdNotifier notifier, Map<String, String> environment, Path root) {
+    public SystemdStop(Consumer<String> notifier, Map<String, String> environment, Path root) {
         this.notifier = notifier;
         this.invocation =
                 Optional.ofNullable(environment.get("INVOCATION_ID")).filter(id -> id.matches("\\p{XDigit}+"));
@@ -82,7 +83,7 @@ public final class SystemdStop {
         BooleanSupplier extend = () -> {
             long millis = time.minus(timeline.since(start)).toMillis();
             if (millis > 0) {
-                notifier.tellSystemd("EXTEND_TIMEOUT_USEC=" + millis * 1_000);
+                notifier.accept("EXTEND_TIMEOUT_USEC=" + millis * 1_000);
             }
             return millis > 0;
         };
@@ -93,6 +94,6 @@ public final class SystemdStop {
 
     /** Sets the line that {@code systemctl status} shows. */
     public void status(String text) {
-        notifier.tellSystemd("STATUS=" + text.replace('\n', ' '));
+        notifier.accept("STATUS=" + text.replace('\n', ' '));
     }
 }

@@ -4,10 +4,10 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.PrefixWatcher;
-import io.github.rollcall.lbmanager.DesiredState;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.MemberSnapshot;
+import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.membership.MemberKey;
@@ -77,7 +77,7 @@ public final class Keys {
     }
 
     public List<Difference> differences(AwsClients aws) {
-        DesiredState desired = EtcdPatience.read(this::desiredState);
+        KeyIndex desired = EtcdPatience.read(this::desiredState);
         LoadBalancerApis apis = new LoadBalancerApis(aws, REQUESTS_PER_SECOND, () -> {});
         List<Difference> differences = new ArrayList<>();
         for (LoadBalancerId id : new TreeSet<>(desired.balancers())) {
@@ -101,8 +101,8 @@ public final class Keys {
         return List.copyOf(differences);
     }
 
-    private DesiredState desiredState() {
-        DesiredState desired = new DesiredState(path.toString());
+    private KeyIndex desiredState() {
+        KeyIndex desired = new KeyIndex(path.toString());
         new PrefixWatcher(etcd, path.key(""), Duration.ofMinutes(1), desired::apply, reset -> {}).readOnce();
         return desired;
     }

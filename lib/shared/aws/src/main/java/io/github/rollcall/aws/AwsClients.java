@@ -1,7 +1,6 @@
 package io.github.rollcall.aws;
 
 import io.github.rollcall.aws.internal.BuilderSettings;
-import io.github.rollcall.aws.internal.ClientDetails;
 import io.github.rollcall.aws.internal.credentials.AwsConfiguration;
 import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
 import io.github.rollcall.aws.internal.credentials.AwsFiles;
@@ -57,7 +56,7 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
  */
 @NullMarked
 @SuppressWarnings("InvalidBlockTag") // Javadoc allows @hidden on a method, but Error Prone does not know that.
-public final class AwsClients extends ClientDetails {
+public final class AwsClients {
     /**
      * The settings that override the environment.
      *
@@ -319,9 +318,8 @@ public final class AwsClients extends ClientDetails {
         return known;
     }
 
-    /** @hidden */
-    @Override
-    protected <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C separateClient(
+    /** Builds a client of any service with these settings. The library does not keep or use that client. */
+    public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C separateClient(
             B builder, Optional<String> ownRegion) {
         return AwsErrors.configuring(() -> {
             BuilderSettings own = new BuilderSettings(builder);
@@ -339,50 +337,43 @@ public final class AwsClients extends ClientDetails {
         });
     }
 
-    /** @hidden */
-    @Override
-    protected String regionOrigin() {
+    /** Returns the option, variable or file that names the region, or "the metadata service". */
+    public String regionOrigin() {
         return configuredRegion().map(Configured::source).orElse("the metadata service");
     }
 
-    /** @hidden */
-    @Override
-    protected AwsCredentials credentials(String region) {
+    /** Obtains the credentials for a call in a region. */
+    public AwsCredentials credentials(String region) {
         return obtainCredentials(AwsErrors.configuring(this::factory), () -> region);
     }
 
-    /** @hidden */
-    @Override
-    protected String credentialsOrigin() {
+    /** Describes the source of the credentials that were obtained last. */
+    public String credentialsOrigin() {
         return credentials.origin();
     }
 
-    /** @hidden */
-    @Override
-    protected List<String> configurationWarnings() {
+    /** Returns a message for each setting that may lead to another identity than the user intends. */
+    public List<String> configurationWarnings() {
         return AwsErrors.configuring(() -> configuration().warnings());
     }
 
-    /** @hidden */
-    @Override
-    protected URI ec2Endpoint(String region) {
+    /** Returns the endpoint of EC2 in a region, for requests that are sent without the SDK's large module for EC2. */
+    public URI ec2Endpoint(String region) {
         return AwsErrors.configuring(() -> factory().ec2Endpoint(region));
     }
 
-    /** @hidden */
-    @Override
-    protected ProxyVariables proxies() {
+    /** Returns the proxy settings. */
+    public ProxyVariables proxies() {
         return environment.proxies();
     }
 
-    /** @hidden */
-    @Override
-    protected Duration timeout() {
+    /** Returns the timeout of one attempt. */
+    public Duration timeout() {
         return settings.attemptTimeout();
     }
 
-    @Override
-    protected int retries() {
+    /** Returns how often a call is repeated after a transient failure. */
+    public int retries() {
         return settings.retries();
     }
 }

@@ -2,7 +2,7 @@ package io.github.rollcall.etcd;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
-import io.github.rollcall.etcd.internal.SharedKeyMap;
+import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * takes less than half the memory that it takes in a {@link TreeMap}. Iterators do not support removal. It is not thread-safe.
  */
 @NullMarked
-public final class KeyRevisions extends SharedKeyMap {
+public final class KeyRevisions extends AbstractMap<String, Long> {
     private final Map<String, Folder> folders = new TreeMap<>();
     private int size;
 
@@ -61,8 +61,13 @@ public final class KeyRevisions extends SharedKeyMap {
         return put(folderOf(key), nameOf(key), revision);
     }
 
-    @Override
-    protected @Nullable Long put(String folder, String name, long revision) {
+    /**
+     * Adds a key that is divided after its last slash. The map keeps these strings.
+     *
+     * @return the previous revision, or null if the key is new
+     * @throws IllegalArgumentException if the key is divided elsewhere
+     */
+    public @Nullable Long put(String folder, String name, long revision) {
         if (name.contains("/") || !(folder.isEmpty() || folder.endsWith("/"))) {
             throw new IllegalArgumentException("the key " + folder + name + " is not divided after its last slash");
         }

@@ -12,7 +12,6 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchEvent.EventType;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.github.rollcall.etcd.internal.ReportedKeys;
-import io.github.rollcall.etcd.internal.WatcherDetails;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -50,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The listeners run on the thread that calls {@link #run()} or {@link #readOnce()}. The other methods are thread-safe.
  */
 @NullMarked
-public final class PrefixWatcher extends WatcherDetails {
+public final class PrefixWatcher {
     /** Stands in place of the revision of a deleted key. */
     public static final long DELETED = 0;
 
@@ -221,14 +220,11 @@ public final class PrefixWatcher extends WatcherDetails {
         caughtUpTo(revision);
     }
 
-    @Override
-    protected Duration gapLength() {
-        return interruption.map(start -> etcd.timeline.since(start.nanoTime())).orElse(Duration.ZERO);
-    }
-
-    @Override
-    protected boolean hadElectionInGap() {
-        return interruption.filter(start -> start.term() != term).isPresent();
+    /** Returns the gap in which the changes that are being reported were made. Only the watcher's listener may call this. */
+    public WatchGap gap() {
+        return interruption
+                .map(start -> new WatchGap(etcd.timeline.since(start.nanoTime()), start.term() != term))
+                .orElse(WatchGap.NONE);
     }
 
     /** Reads all pages at one revision, and returns that revision. */

@@ -4,7 +4,6 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.loadbalancer.internal.TargetGroupDetails;
 import io.github.rollcall.loadbalancer.internal.UnsuitableGroup;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
@@ -28,7 +27,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetHealth
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** A target group of an application or network load balancer; its members are instances or addresses. Thread-safe. */
-public final class TargetGroupClient extends TargetGroupDetails implements LoadBalancer {
+public final class TargetGroupClient implements LoadBalancer {
     /** The zone of an address outside the VPC, which goes with it in every call; others have none there. */
     private static final String EVERYWHERE = "all";
 
@@ -253,13 +252,17 @@ public final class TargetGroupClient extends TargetGroupDetails implements LoadB
         return healthAndShifts(shifted -> {});
     }
 
-    @Override
-    protected String protocol() {
+    /** Returns the protocol from the group's description, or null if the group was not described. It makes no request. */
+    public String protocol() {
         return protocol;
     }
 
-    @Override
-    protected List<MemberHealth> healthAndShifts(Consumer<Member> shifted) {
+    /**
+     * Reads the health of all members with one request.
+     *
+     * @param shifted receives each member that gets no traffic because of a zonal shift
+     */
+    public List<MemberHealth> healthAndShifts(Consumer<Member> shifted) {
         return healthAndShifts(
                 rows(List.of()).stream()
                         .filter(row -> port == null || port.equals(row.target().port()))
@@ -267,8 +270,8 @@ public final class TargetGroupClient extends TargetGroupDetails implements LoadB
                 shifted);
     }
 
-    @Override
-    protected List<MemberHealth> healthAndShiftsOnAllPorts(Consumer<Member> shifted) {
+    /** Reads as {@link #healthAndShifts} does, but includes every port even if the group was named with one. */
+    public List<MemberHealth> healthAndShiftsOnAllPorts(Consumer<Member> shifted) {
         return healthAndShifts(rows(List.of()), shifted);
     }
 

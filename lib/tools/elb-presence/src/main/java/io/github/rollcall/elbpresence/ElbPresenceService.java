@@ -15,7 +15,6 @@ import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.Timeline;
 import io.github.rollcall.tool.internal.Wakeup;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -31,19 +30,6 @@ public final class ElbPresenceService {
     private final Lifecycle lifecycle;
     private final Timeline timeline;
     private final TargetSet targets;
-
-    /**
-     * Creates a service that ignores the instance's lifecycle. It has no targets and makes no call yet.
-     *
-     * @param identity is called when the instance is first needed, and again if it throws
-     * @deprecated Use the constructor that takes a {@link Lifecycle}, and pass {@link Lifecycle#none}.
-     */
-    @Deprecated(since = "0.11.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public ElbPresenceService(
-            AwsClients aws, Supplier<InstanceIdentity> identity, TimingOptions timing, Shutdown shutdown) {
-        this(aws, identity, timing, shutdown, Lifecycle.none());
-    }
 
     /**
      * Creates a service that follows the instance's lifecycle. It has no targets and makes no call yet.
@@ -79,18 +65,6 @@ public final class ElbPresenceService {
     /** Adds classic load balancers and target groups. Groups in different regions may have the same name. */
     public void add(List<String> names, List<TargetGroupClient.Ref> groups) {
         targets.add(names, groups);
-    }
-
-    /**
-     * Makes {@link #deregisterOnly} and {@link #printStatus} cover every load balancer and target group of the region
-     * that has this instance, on any port.
-     *
-     * @param vpc returns the ID of the instance's VPC if it is known; other VPCs can use the same addresses
-     * @deprecated Use {@link #addEverywhere(IdentityOptions)}.
-     */
-    @Deprecated(since = "0.11.0")
-    public void addEverywhere(Supplier<Optional<String>> vpc) {
-        targets.addEverywhere(vpc, AddressLookup.inEc2(aws, timeline));
     }
 
     /**

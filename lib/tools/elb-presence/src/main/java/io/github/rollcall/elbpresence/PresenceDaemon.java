@@ -123,7 +123,7 @@ final class PresenceDaemon implements Participant {
         Readiness readiness = new Readiness(registrations, monitoring, log);
         if (command.isPresent() && latestReadiness.isEmpty()) {
             // At the timeout, systemd would also stop the command.
-            new SystemdStart(monitoring, timing.variables(), wakeup.timeline())
+            new SystemdStart(monitoring::tellSystemd, timing.variables(), wakeup.timeline())
                     .extendTimeout(readiness::isWaitingForAws, () -> period.isOver() || readiness.isAnnounced());
         }
         latestReadiness = Optional.of(readiness);
@@ -194,7 +194,7 @@ final class PresenceDaemon implements Participant {
     public void awaitTurn(Period period) {
         try {
             outageMark.clear();
-            SystemdStop systemd = new SystemdStop(monitoring, timing.variables(), timing.fileSystemRoot);
+            SystemdStop systemd = new SystemdStop(monitoring::tellSystemd, timing.variables(), timing.fileSystemRoot);
             Period serving = period.orUntil(() -> !isServing());
             if (timing.takeTurns && shutdown.signal().isPresent() && mayWait(systemd, serving)) {
                 TurnWait wait = new TurnWait(

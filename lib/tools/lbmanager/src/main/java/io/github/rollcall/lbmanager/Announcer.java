@@ -46,17 +46,6 @@ public final class Announcer implements Monitored {
     private volatile @Nullable AnnounceDaemon daemon;
 
     /**
-     * Creates an announcer that ignores the instance's lifecycle. It makes no request yet.
-     *
-     * @param text the key as {@link #withMember} returns it
-     * @deprecated Use the constructor that takes {@link LeaveOptions} and {@link HookOptions}.
-     */
-    @Deprecated(since = "0.11.0")
-    public Announcer(String text, LoadBalancerApis apis, Shutdown shutdown) {
-        this(text, apis, shutdown, Lifecycle.none(), AnnounceWaits.LaunchHook.NONE);
-    }
-
-    /**
      * Creates an announcer that follows {@code --leave-on} and the lifecycle hooks. It makes no request yet.
      *
      * @param text the key as {@link #withMember} returns it

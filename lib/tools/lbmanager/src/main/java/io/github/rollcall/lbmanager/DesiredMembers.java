@@ -1,7 +1,7 @@
 package io.github.rollcall.lbmanager;
 
-import io.github.rollcall.lbmanager.MembershipKey.MemberClass;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.MemberClass;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.github.rollcall.lbmanager;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.PrefixWatcher;
-import io.github.rollcall.etcd.internal.WatcherDetails;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
@@ -208,7 +207,7 @@ public final class ManagerService implements Monitored {
 
     private void keysChanged(Map<String, Long> revisions) {
         if (keysLoaded.isDone()) {
-            loop.keysChanged(vanished.apply(revisions, WatcherDetails.gapOf(watcher)));
+            loop.keysChanged(vanished.apply(revisions, watcher.gap()));
             lostKeys.keysChanged();
             return;
         }

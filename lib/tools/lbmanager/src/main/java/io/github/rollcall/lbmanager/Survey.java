@@ -128,17 +128,6 @@ public final class Survey {
     }
 
     /**
-     * Prints the changes that lbmanager would make under these rules.
-     *
-     * @return {@link #SOMETHING} if there are changes, 0 if there are none, or the exit code of the worst problem
-     * @deprecated Use {@link #printPlan}.
-     */
-    @Deprecated(since = "0.11.0")
-    public int plan(ChangeRules rules, PrintStream out) {
-        return plan(new Planner(rules, Optional.empty()), report -> out.print(report.text()));
-    }
-
-    /**
      * Prints the changes that lbmanager would make with these options, including changes of a TTL. It warns if the path
      * has no keys, because an empty plan then says nothing about the load balancers.
      *

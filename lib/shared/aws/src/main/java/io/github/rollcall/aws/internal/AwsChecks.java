@@ -42,14 +42,13 @@ public final class AwsChecks {
 
     private static Fact<AwsClients> accountOf(
             Checklist list, AwsClients aws, Fact<Optional<InstanceIdentity>> instance, ClockCheck clock) {
-        ClientDetails details = aws;
         record Regions(String used, Optional<String> ofInstance) {}
         Fact<Regions> regions = list.find(
                 "AWS region",
                 instance,
                 known -> new Regions(
                         aws.region(), known.map(InstanceIdentity::region).filter(name -> !name.isBlank())),
-                found -> region(found.used(), details.regionOrigin(), found.ofInstance()));
+                found -> region(found.used(), aws.regionOrigin(), found.ofInstance()));
         return account(list, aws, regions.map(Regions::used), clock);
     }
 
@@ -70,24 +69,23 @@ public final class AwsChecks {
 
     /** Adds those rows with the given check of the clock. */
     public static Fact<AwsClients> account(Checklist list, AwsClients aws, Fact<String> region, ClockCheck clock) {
-        ClientDetails details = aws;
         // The call to STS comes first, because it can make the clients replace a revoked key from a boto file.
         Fact<Caller> caller = list.find(
                 "AWS credentials",
                 region,
                 name -> {
-                    var unused = details.credentials(name);
+                    var unused = aws.credentials(name);
                     return caller(list, aws, name, clock);
                 },
-                found -> credentials(details));
+                found -> credentials(aws));
         Fact<Caller> accepted = list.find(IDENTITY, caller, found -> found, Caller::identity);
         list.add("clock", caller, Caller::clock);
         return Fact.of(aws).after(accepted);
     }
 
-    private static Finding credentials(ClientDetails details) {
-        String detail = "obtained from " + details.credentialsOrigin();
-        List<String> warnings = details.configurationWarnings();
+    private static Finding credentials(AwsClients aws) {
+        String detail = "obtained from " + aws.credentialsOrigin();
+        List<String> warnings = aws.configurationWarnings();
         return warnings.isEmpty()
                 ? Finding.ok(detail)
                 : Finding.warning(detail + ", which may not be intended", String.join("; ", warnings));

@@ -11,8 +11,6 @@ public final class CredentialDigest {
 
     /** Equal digests prove that two clients reach the same account. Different digests prove nothing, because keys rotate. */
     public static String of(AwsClients aws) {
-        ClientDetails details = aws;
-        return Digests.of(
-                aws.cacheScope() + " " + details.credentials(aws.region()).accessKeyId(), 24);
+        return Digests.of(aws.cacheScope() + " " + aws.credentials(aws.region()).accessKeyId(), 24);
     }
 }

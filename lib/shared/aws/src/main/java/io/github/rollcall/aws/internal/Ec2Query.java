@@ -1,5 +1,6 @@
 package io.github.rollcall.aws.internal;
 
+import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.tool.internal.HttpCall;
 import io.github.rollcall.tool.internal.HttpReply;
 import java.io.IOException;
@@ -28,9 +29,9 @@ public final class Ec2Query {
      *
      * @param parameters the URL-encoded parameters, such as {@code DryRun=true}
      */
-    public static HttpReply send(ClientDetails details, String region, String operation, String parameters)
+    public static HttpReply send(AwsClients aws, String region, String operation, String parameters)
             throws IOException {
-        URI endpoint = details.ec2Endpoint(region);
+        URI endpoint = aws.ec2Endpoint(region);
         byte[] body = ("Action=" + operation + "&Version=2016-11-15&" + parameters).getBytes(StandardCharsets.UTF_8);
         SdkHttpRequest request = SdkHttpRequest.builder()
                 .method(SdkHttpMethod.POST)
@@ -38,15 +39,15 @@ public final class Ec2Query {
                 .putHeader("Content-Type", "application/x-www-form-urlencoded; charset=utf-8")
                 .build();
         SdkHttpRequest signed = AwsV4HttpSigner.create()
-                .sign(signing -> signing.identity(details.credentials(region))
+                .sign(signing -> signing.identity(aws.credentials(region))
                         .request(request)
                         .payload(ContentStreamProvider.fromByteArray(body))
                         .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "ec2")
                         .putProperty(AwsV4HttpSigner.REGION_NAME, region))
                 .request();
-        HttpCall call = HttpCall.post(endpoint, details.timeout(), body)
+        HttpCall call = HttpCall.post(endpoint, aws.timeout(), body)
                 .sizeLimit(SIZE_LIMIT)
-                .via(details.proxies()::open);
+                .via(aws.proxies()::open);
         signed.forEachHeader((name, values) -> call.header(name, String.join(",", values)));
         return call.send();
     }

@@ -72,9 +72,8 @@ public final class InstanceAddresses {
 
     /** Returns whatever EC2 lists about an instance. It repeats a failed request as often as a client of the SDK would. */
     public static Optional<Listed> lookUpWithRetries(AwsClients aws, String id) {
-        ClientDetails details = aws;
         return Retry.withBackoff(Duration.ofMillis(100), Duration.ofSeconds(2))
-                .atMost(SingleAttempt.isActive() ? 1 : details.retries() + 1)
+                .atMost(SingleAttempt.isActive() ? 1 : aws.retries() + 1)
                 .get(() -> lookUp(aws, id));
     }
 

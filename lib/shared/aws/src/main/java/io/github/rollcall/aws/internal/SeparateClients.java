@@ -1,5 +1,6 @@
 package io.github.rollcall.aws.internal;
 
+import io.github.rollcall.aws.AwsClients;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -14,7 +15,7 @@ public final class SeparateClients implements AutoCloseable {
 
     /** Builds a new client from the builder, and adds the given settings that the builder lacks. */
     public synchronized <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C create(
-            ClientDetails settings, B builder) {
+            AwsClients settings, B builder) {
         BuilderSettings own = new BuilderSettings(builder);
         C client;
         try {

@@ -29,11 +29,6 @@ public final class ReportedKeys extends AbstractMap<String, Long> {
         });
     }
 
-    /** Adds a key in the two parts that a visitor has received, so that both maps share these strings. */
-    public static void share(SharedKeyMap target, String folder, String name, long revision) {
-        target.put(folder, name, revision);
-    }
-
     @Override
     public boolean containsKey(Object key) {
         return keys.containsKey(key);

@@ -3,6 +3,7 @@ package io.github.rollcall.loadbalancer.internal;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.TargetGroupClient;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,13 +20,13 @@ public record MemberListing(List<MemberHealth> members, Set<Member> shifted) {
     public static MemberListing read(LoadBalancer balancer) {
         Set<Member> shifted = new HashSet<>();
         List<MemberHealth> members =
-                balancer instanceof TargetGroupDetails group ? group.healthAndShifts(shifted::add) : balancer.health();
+                balancer instanceof TargetGroupClient group ? group.healthAndShifts(shifted::add) : balancer.health();
         return new MemberListing(members, Set.copyOf(shifted));
     }
 
     /** Reads the members on every port, even if a target group was named with one. */
     public static MemberListing readAllPorts(LoadBalancer balancer) {
-        if (!(balancer instanceof TargetGroupDetails group)) {
+        if (!(balancer instanceof TargetGroupClient group)) {
             return read(balancer);
         }
         Set<Member> shifted = new HashSet<>();

@@ -1,6 +1,7 @@
 package io.github.rollcall.loadbalancer.internal;
 
 import io.github.rollcall.loadbalancer.LoadBalancer;
+import io.github.rollcall.loadbalancer.TargetGroupClient;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -13,6 +14,6 @@ public final class NetworkGroups {
 
     /** Returns true for such a target group. It makes no request. */
     public static boolean includes(LoadBalancer balancer) {
-        return balancer instanceof TargetGroupDetails group && PROTOCOLS.contains(String.valueOf(group.protocol()));
+        return balancer instanceof TargetGroupClient group && PROTOCOLS.contains(String.valueOf(group.protocol()));
     }
 }

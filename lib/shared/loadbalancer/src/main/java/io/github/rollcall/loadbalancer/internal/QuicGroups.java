@@ -1,6 +1,7 @@
 package io.github.rollcall.loadbalancer.internal;
 
 import io.github.rollcall.loadbalancer.LoadBalancer;
+import io.github.rollcall.loadbalancer.TargetGroupClient;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,7 +15,7 @@ public final class QuicGroups {
 
     /** Returns why no target can be registered, or nothing for any other load balancer. It makes no request. */
     public static Optional<String> problem(LoadBalancer balancer) {
-        return Optional.ofNullable(balancer instanceof TargetGroupDetails group ? group.protocol() : null)
+        return Optional.ofNullable(balancer instanceof TargetGroupClient group ? group.protocol() : null)
                 .filter(protocol -> protocol.equals("QUIC") || protocol.equals("TCP_QUIC"))
                 .map(protocol ->
                         "a target of the protocol " + protocol + " needs a server ID, which Rollcall cannot set");

@@ -4,7 +4,6 @@ import io.github.rollcall.etcd.KeyRevisions;
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.etcd.internal.ReportedKeys;
 import io.github.rollcall.lbmanager.DesiredMembers;
-import io.github.rollcall.lbmanager.MembershipKey;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.MemberKey;
@@ -136,15 +135,6 @@ public final class KeyIndex {
         return malformed.first(limit);
     }
 
-    /** Returns the class of a key as {@link DesiredMembers} represents it. */
-    @SuppressWarnings("deprecation") // The released DesiredMembers has this type in its signature.
-    public static MembershipKey.MemberClass classOf(BalancerKey key) {
-        return switch (key.memberClass()) {
-            case SINGLE -> MembershipKey.MemberClass.SINGLE;
-            case MULTIPLE -> MembershipKey.MemberClass.MULTIPLE;
-        };
-    }
-
     /** Validates keys. Consecutive keys of the same load balancer and class share the work for that part. */
     private static final class KeyValidator {
         private record Folder(String path, BalancerKey key, LoadBalancerId id) {}
@@ -186,7 +176,7 @@ public final class KeyIndex {
             if (revision == PrefixWatcher.DELETED) {
                 revisions.remove(folder.concat(name));
             } else {
-                ReportedKeys.share(revisions, folder, name, revision);
+                revisions.put(folder, name, revision);
             }
         }
 
@@ -201,8 +191,8 @@ public final class KeyIndex {
                 revisions.visitAll((folder, name, revision) -> {
                     BalancerKey key = folders.computeIfAbsent(
                             folder, path -> BalancerKey.parse(path.substring(0, path.length() - 1)));
-                    keys.add(
-                            new DesiredMembers.Key(folder.concat(name), classOf(key), key.parseMember(name), revision));
+                    keys.add(new DesiredMembers.Key(
+                            folder.concat(name), key.memberClass(), key.parseMember(name), revision));
                 });
                 members = DesiredMembers.of(keys);
             }

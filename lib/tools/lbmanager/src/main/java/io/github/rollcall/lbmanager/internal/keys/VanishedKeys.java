@@ -3,10 +3,10 @@ package io.github.rollcall.lbmanager.internal.keys;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.github.rollcall.etcd.PrefixWatcher;
-import io.github.rollcall.etcd.internal.WatchGap;
-import io.github.rollcall.lbmanager.MembershipKey;
+import io.github.rollcall.etcd.WatchGap;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.MemberClass;
 import io.github.rollcall.tool.Log;
 import java.time.Duration;
 import java.util.Map;
@@ -73,10 +73,9 @@ public final class VanishedKeys {
     }
 
     /** Returns the members of a load balancer whose keys may still return. A key of class single replaces them all. */
-    @SuppressWarnings("deprecation") // The released DesiredMembers has this type in its signature.
     public synchronized Set<Member> awaitedIn(LoadBalancerId balancer) {
         forgetIfExpired();
-        return index.members(balancer).memberClass() == MembershipKey.MemberClass.SINGLE
+        return index.members(balancer).memberClass() == MemberClass.SINGLE
                 ? Set.of()
                 : Set.copyOf(awaited.get(balancer));
     }

@@ -4,9 +4,9 @@ import com.google.common.collect.Sets;
 import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.DesiredMembers;
-import io.github.rollcall.lbmanager.MembershipKey;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.MemberClass;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -129,8 +129,7 @@ public final class Planner {
         return ChangePlan.of(wanted, input.actual().members(), input.state().owned(), rules, hold);
     }
 
-    @SuppressWarnings("deprecation") // The released DesiredMembers has this type in its signature.
     private boolean waitsForSuccessor(Input input) {
-        return input.desired().memberClass() == MembershipKey.MemberClass.SINGLE && rules.switchTimeout() != null;
+        return input.desired().memberClass() == MemberClass.SINGLE && rules.switchTimeout() != null;
     }
 }

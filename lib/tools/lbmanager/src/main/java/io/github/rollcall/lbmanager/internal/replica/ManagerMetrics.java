@@ -39,11 +39,6 @@ public final class ManagerMetrics {
                 s -> seconds(s.lastSuccess()));
         metrics.counter("rollcall_lb_changes_total", "Changes sent to AWS", each, LoadBalancerSnapshot::changes);
         metrics.counter(
-                "rollcall_lb_syncs_total",
-                "Deprecated: use rollcall_lb_changes_total",
-                each,
-                LoadBalancerSnapshot::changes);
-        metrics.counter(
                 "rollcall_lb_failures_total", "Changes and reads that failed", each, LoadBalancerSnapshot::failures);
         metrics.gauge(
                 "rollcall_leader",

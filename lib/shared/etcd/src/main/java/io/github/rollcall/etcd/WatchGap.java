@@ -1,4 +1,4 @@
-package io.github.rollcall.etcd.internal;
+package io.github.rollcall.etcd;
 
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
