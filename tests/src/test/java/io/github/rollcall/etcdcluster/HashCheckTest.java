@@ -1,30 +1,15 @@
 package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.github.rollcall.etcdcluster.backup.internal.DatabaseCheck;
-import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
-import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup.Digest;
-import io.github.rollcall.etcdcluster.internal.start.InstalledEtcd;
-import io.github.rollcall.etcdcluster.internal.start.ProgramOutput;
-import io.github.rollcall.etcdcluster.internal.start.RestoreCommand;
-import io.github.rollcall.etcdcluster.internal.start.RestoreRun;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
-import io.github.rollcall.harness.Ports;
 import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.Shutdown;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** Either Rollcall or etcd's restore command checks the digest of a backup. Only the digest reveals the damage in these tests. */
+/** Rollcall checks the digest of a backup, because it tells etcd's restore command to skip that check. Only the digest reveals the damage in these tests. */
 @Tag("servers")
 class HashCheckTest {
     private static final String VALUE = "a value that is damaged later";
@@ -69,19 +54,6 @@ class HashCheckTest {
         }
     }
 
-    @Test
-    void etcdChecksTheDigestUnlessRollcallHasVerifiedIt() throws Exception {
-        Path file = Files.write(folder.resolve("snapshot.db"), damagedAt(positionOfValue()));
-        DownloadedBackup unverified = new DownloadedBackup(file, DatabaseCheck.check(file), Digest.UNVERIFIED);
-
-        RollcallException refusal = catchThrowableOfType(RollcallException.class, () -> restore(unverified, "refused"));
-        restore(new DownloadedBackup(file, unverified.data(), Digest.VERIFIED), "restored");
-
-        assertThat(refusal.exit()).isEqualTo(ExitCode.DATA);
-        assertThat(refusal).hasMessageContaining("sha256");
-        assertThat(folder.resolve("restored/member/snap/db")).exists();
-    }
-
     private int positionOfValue() {
         return new String(sound, StandardCharsets.ISO_8859_1).indexOf(VALUE);
     }
@@ -90,19 +62,6 @@ class HashCheckTest {
         byte[] bytes = sound.clone();
         bytes[position] ^= 1;
         return bytes;
-    }
-
-    private void restore(DownloadedBackup backup, String dataDir) throws IOException {
-        InstalledEtcd installed = new InstalledEtcd(Map.of("PATH", EtcdLab.pathWithEtcd()));
-        String peer = "http://" + Ports.hostAndPort();
-        new RestoreRun(installed, RestoreCommand.find(installed), Shutdown.byCode())
-                .restore(
-                        backup,
-                        new RestoreRun.Target(
-                                folder.resolve(dataDir), Optional.empty(), "a", peer, "a=" + peer, "t", 0),
-                        new ProgramOutput(folder.resolve(dataDir + ".log")),
-                        ProcessBuilder::start,
-                        Optional.empty());
     }
 
     private InProcess.Run tool(String... arguments) {

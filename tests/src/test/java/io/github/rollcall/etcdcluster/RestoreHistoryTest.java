@@ -2,7 +2,7 @@ package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.compatibility.PreviousRelease;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.IamProxy;
@@ -22,8 +22,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests with real etcd that a restore returns the right data or refuses. {@code HistoryCampaignTest} combines the faults. */
 @Order(3)
@@ -166,7 +164,6 @@ class RestoreHistoryTest {
         String key = lab.writeAndBackUp("/data/a");
         try (RestoreLab staging = lab.withPrefix(EtcdLab.of(1), "staging")) {
             Node node = staging.group.nodes().get(0);
-            assertThat(dryRunOf040(staging, node, lab.url(key))).isEqualTo(75);
             Run run = staging.start(List.of(node), "--restore", lab.url(key)).get(0);
 
             assertThat(run.err()).contains("a copy of another group's data", lab.group.group);
@@ -189,17 +186,14 @@ class RestoreHistoryTest {
         lab.keys().stream().filter(name -> name.endsWith(".json")).forEach(lab::archive);
         List<Node> next = lab.loseEverything(1);
 
-        assertThat(dryRunOf040(lab, next.get(0), key)).isEqualTo(78);
         assertExit(lab.tool(next.get(0), "--restore", key, "--dry-run").run(), 0, key);
         lab.start(next, "--restore", "latest");
         lab.assertEveryMemberHas("/data/a", "/data/b");
     }
 
-    /** Version 0.3.0 recorded no policy, and version 0.4.0 had the fault. A null release is this checkout. */
-    @ParameterizedTest
-    @CsvSource({"V0_3_0, true", "V0_4_0, false", ", true"})
-    void aBackupByHandDoesNotMakeTheDaemonKeepLess(Release release, boolean keepsHistory) {
-        ToolRunner tool = release == null ? first.process() : first.own(release.tool("EtcdAwsCluster"));
+    @Test
+    void aBackupByHandDoesNotMakeTheDaemonKeepLess() {
+        ToolRunner tool = first.process();
         var byHand = lab.onStore(tool).args("--backup").args(KEEP_ONE).run();
         assertThat(byHand.exit()).as("%s", byHand).isZero();
 
@@ -207,7 +201,7 @@ class RestoreHistoryTest {
                 lab.onStore(tool).args("--watch", "--backup-every", "1s").start()) {
             // The second backup starts after the first one was followed by retention.
             watch.says("backup: stored", 2);
-            assertThat(lab.keys().contains(byHand.out().strip())).isEqualTo(keepsHistory);
+            assertThat(lab.keys()).contains(byHand.out().strip());
         }
     }
 
@@ -297,10 +291,9 @@ class RestoreHistoryTest {
         assertThat(node.dataDir.resolve("member")).isDirectory();
     }
 
-    @ParameterizedTest
-    @CsvSource({"V0_3_0, 1", "V0_4_0, 2", "V0_7_0, 2"})
-    void earlierReleasesRestoreNewBackups(Release version, int records) {
-        ToolRunner release = version.tool("EtcdAwsCluster");
+    @Test
+    void thePreviousReleaseRestoresNewBackups() {
+        ToolRunner release = PreviousRelease.tool("EtcdAwsCluster");
         lab.writeAndBackUp("/data/a");
         Node second = lab.loseEverything(1).get(0);
         lab.start(List.of(second), "--restore", "latest");
@@ -311,19 +304,9 @@ class RestoreHistoryTest {
                 .run();
 
         assertThat(restore.err()).as("%s", restore).contains("restore done key=" + key);
-        assertThat(lab.keys())
-                .as("0.3.0 records no restore")
-                .filteredOn(name -> name.endsWith(".json"))
-                .hasSize(records);
+        assertThat(lab.keys()).filteredOn(name -> name.endsWith(".json")).hasSize(2);
         third.startEtcd(EtcdLab.Way.ENVIRONMENT_FILE);
         lab.assertEveryMemberHas("/data/a", "/data/b");
-    }
-
-    private static int dryRunOf040(RestoreLab lab, Node node, String backup) {
-        return lab.onStore(node.own(Release.V0_4_0.tool("EtcdAwsCluster")))
-                .args("--restore", backup, "--dry-run")
-                .run()
-                .exit();
     }
 
     private static void assertExit(Run run, int exit, String message) {

@@ -8,8 +8,7 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.Backup;
-import io.github.rollcall.etcdcluster.backup.BackupStore;
-import io.github.rollcall.etcdcluster.backup.Snapshot;
+import io.github.rollcall.etcdcluster.backup.internal.history.MemoryStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Requester;
 import io.github.rollcall.etcdcluster.internal.start.BootstrapOffer;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
@@ -19,10 +18,10 @@ import io.github.rollcall.etcdcluster.internal.start.RestoreChoice;
 import io.github.rollcall.etcdcluster.internal.start.RestoreCommand;
 import io.github.rollcall.harness.Ports;
 import io.github.rollcall.harness.Simulation;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** How founders choose a backup and agree on it. */
@@ -219,31 +218,22 @@ class RestoreRulesTest extends ClusterScene {
         return new Backup("etcd/" + digest + ".db", Instant.EPOCH, 7, 42, "3.5.16", digest, 20_512);
     }
 
-    /** A store that can only be listed. */
-    private final class Listing implements BackupStore {
-        @Override
-        public String url() {
-            return "s3://backups/etcd";
-        }
-
+    /** A store whose backups have no provenance, and were uploaded in the order of their names. */
+    private final class Listing extends MemoryStore {
         @Override
         public List<Backup> list() {
             return List.copyOf(stored);
         }
 
         @Override
-        public void download(Backup backup, Path file) {
-            throw new UnsupportedOperationException();
+        public Contents contents() {
+            return new Contents(
+                    stored.stream().sorted(Backup.NEWEST_FIRST.reversed()).toList(), List.of(), List.of());
         }
 
         @Override
-        public Backup upload(Snapshot snapshot) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public boolean delete(Backup backup) {
-            throw new UnsupportedOperationException();
+        public Optional<Description> describe(Backup backup) {
+            return Optional.of(Description.NONE);
         }
     }
 }

@@ -76,17 +76,6 @@ class WithoutAwsTest extends ClusterScene {
         assertThat(restarted(ME, Duration.ofSeconds(63))).contains("ETCD_INITIAL_CLUSTER_STATE=existing");
     }
 
-    @Test
-    @SuppressWarnings("deprecation")
-    void theDeprecatedFormsWithoutAStoreRestartTheNode() throws Exception {
-        List<String> expected = restarted(ME, Duration.ZERO);
-        EtcdClusterService service = new EtcdClusterService(
-                options, new EtcdOptions(), ME, groups(Duration.ZERO), Duration.ofMinutes(1), clock.shutdown());
-
-        assertThat(service.run(Mode.START, new StartupPatience()).lines()).isEqualTo(expected);
-        assertThat(service.dryRun(Mode.START)).isEqualTo(service.dryRun(Mode.START, null));
-    }
-
     /** This process was paused, and the group has another node by now. */
     @Test
     void noClusterIsFoundedByWhatWasSeenLongAgo() {

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.rollcall.etcd.EtcdMaintenance;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcdcluster.backup.BackupStore.Contents;
 import io.github.rollcall.etcdcluster.backup.Snapshot.Quorum;
 import io.github.rollcall.etcdcluster.backup.internal.TestDatabase;
+import io.github.rollcall.etcdcluster.backup.internal.history.GroupId;
 import io.github.rollcall.etcdcluster.backup.internal.history.Groups;
-import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore.Contents;
 import io.github.rollcall.etcdcluster.backup.internal.history.MemoryStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
+import io.github.rollcall.etcdcluster.backup.internal.history.Requester;
+import io.github.rollcall.etcdcluster.backup.internal.history.Succession;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
@@ -27,6 +30,18 @@ import java.util.function.Predicate;
 
 /** A {@link BackupService} with a store in memory, and members whose snapshots are built without etcd. */
 public final class BackupScene {
+    private static final Groups NO_GROUPS = new Groups() {
+        @Override
+        public Succession.Group of(List<EtcdMember> members) {
+            return Succession.Group.UNKNOWN;
+        }
+
+        @Override
+        public Requester requester(String name) {
+            return new Requester(GroupId.named(name), Requester.NO_GROUP.neighbors());
+        }
+    };
+
     public final Simulation clock = new Simulation();
     public final List<EtcdMember> members = new ArrayList<>(List.of(member(1), member(2)));
     public long clusterId = 7;
@@ -86,7 +101,7 @@ public final class BackupScene {
     }
 
     BackupService service(RetentionRule rule) {
-        return new BackupService(new Members(), store, rule, Groups.UNKNOWN);
+        return new BackupService(new Members(), store, rule, NO_GROUPS);
     }
 
     private static void failIf(int exit) {

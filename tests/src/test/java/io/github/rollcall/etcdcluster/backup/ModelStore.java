@@ -1,8 +1,9 @@
 package io.github.rollcall.etcdcluster.backup;
 
 import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
+import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
 import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
-import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
 import io.github.rollcall.etcdcluster.backup.internal.history.RestoreRecord;
 import io.github.rollcall.etcdcluster.model.ModelBucket;
@@ -17,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** Presents the model's bucket as a store. This class is also loaded with the library of version 0.4.0. */
-record ModelStore(ModelBucket bucket) implements HistoryStore {
+record ModelStore(ModelBucket bucket) implements BackupStore {
     /** Parsing would take most of the model's time. */
     private static final Map<String, Backup> NAMES = new ConcurrentHashMap<>();
 
@@ -53,11 +54,6 @@ record ModelStore(ModelBucket bucket) implements HistoryStore {
     @Override
     public String prefix() {
         return bucket.prefix;
-    }
-
-    @Override
-    public List<Backup> list() {
-        return contents().backups().stream().sorted(Backup.NEWEST_FIRST).toList();
     }
 
     @Override
@@ -98,12 +94,7 @@ record ModelStore(ModelBucket bucket) implements HistoryStore {
     }
 
     @Override
-    public void download(Backup backup, Path file) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Backup upload(Snapshot snapshot) {
+    public DownloadedBackup download(Backup backup, Path file, BackupProgress progress) {
         throw new UnsupportedOperationException();
     }
 

@@ -10,9 +10,8 @@ import io.github.rollcall.aws.internal.s3.PrefixGuard;
 import io.github.rollcall.aws.internal.s3.S3Location;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
-import io.github.rollcall.etcdcluster.backup.internal.CheckedDownloads;
-import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
 import io.github.rollcall.etcdcluster.backup.internal.TestDatabase;
+import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
@@ -20,7 +19,6 @@ import io.github.rollcall.harness.S3Proxy;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +63,7 @@ class S3BackupStoreTest {
         Backup backup = upload(store, bytes);
         Path file = folder.resolve("copy");
 
-        store.download(backup, file);
+        download(store, backup, file);
 
         assertThat(Arrays.equals(Files.readAllBytes(file), bytes)).isTrue();
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -164,7 +162,7 @@ class S3BackupStoreTest {
         Path file = folder.resolve("copy");
 
         RollcallException failure = catchThrowableOfType(
-                RollcallException.class, () -> store.download(store.list().get(0), file));
+                RollcallException.class, () -> download(store, store.list().get(0), file));
 
         assertThat(failure.exit()).isEqualTo(ExitCode.DATA);
         assertThat(failure).hasMessageContaining(backup.key() + " is damaged");
@@ -194,28 +192,10 @@ class S3BackupStoreTest {
         String digest = HexFormat.of().formatHex(bytes, database.length, database.length + 8);
         put("etcd/" + NAME.replace("0123456789abcdef", digest), bytes);
         RollcallException failure = catchThrowableOfType(
-                RollcallException.class, () -> store.download(store.list().get(0), folder.resolve("copy")));
+                RollcallException.class, () -> download(store, store.list().get(0), folder.resolve("copy")));
         assertThat(failure.exit()).isEqualTo(ExitCode.DATA);
         assertThat(failure).hasMessageContaining("is damaged: page 3");
         assertThat(folder).isEmptyDirectory();
-    }
-
-    @Test
-    void aDownloadFromAScriptsOwnStoreIsCheckedToo() throws IOException {
-        BackupStore unchecked = (BackupStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {BackupStore.class}, (self, method, arguments) -> null);
-        CheckedDownloads downloads = CheckedDownloads.from(unchecked);
-        Backup backup = new Backup("own.db", Instant.EPOCH, 1, 7, "3.5.30", "", 0);
-        Path sound = Files.write(folder.resolve("sound"), TestDatabase.of(7, 1));
-        Path damaged = Files.write(folder.resolve("damaged"), new byte[8192]);
-
-        try (BackupProgress progress = BackupProgress.onTerminal()) {
-            DownloadedBackup downloaded = downloads.download(backup, sound, progress);
-            assertThat(downloaded.data().revision()).isEqualTo(7);
-            assertThat(downloaded.digest()).isEqualTo(DownloadedBackup.Digest.UNVERIFIED);
-            assertThatThrownBy(() -> downloads.download(backup, damaged, progress))
-                    .hasMessageContaining("own.db is damaged");
-        }
     }
 
     @Test
@@ -269,7 +249,7 @@ class S3BackupStoreTest {
             BackupStore proxied = store(proxy.url(), null);
 
             assertThat(catchThrowableOfType(
-                                    RollcallException.class, () -> proxied.download(backup, folder.resolve("copy")))
+                                    RollcallException.class, () -> download(proxied, backup, folder.resolve("copy")))
                             .exit())
                     .isEqualTo(ExitCode.UNAVAILABLE);
             assertThatThrownBy(() -> upload(proxied, snapshotBytes(512))).hasMessageContaining("not from AWS");
@@ -302,7 +282,7 @@ class S3BackupStoreTest {
             assertThat(folder.toFile().list())
                     .as("the temporary file is unlinked")
                     .isEmpty();
-            return to.upload(snapshot);
+            return to.upload(snapshot, Provenance.NONE);
         }
     }
 
@@ -319,5 +299,11 @@ class S3BackupStoreTest {
 
     private static byte[] snapshotBytes(int size) {
         return TestDatabase.withDigest(TestDatabase.of(7, size));
+    }
+
+    static void download(BackupStore from, Backup backup, Path file) {
+        try (BackupProgress progress = BackupProgress.onTerminal()) {
+            from.download(backup, file, progress);
+        }
     }
 }

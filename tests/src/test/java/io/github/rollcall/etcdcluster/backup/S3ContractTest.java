@@ -9,7 +9,6 @@ import io.github.rollcall.aws.internal.s3.S3Bucket.Outcome;
 import io.github.rollcall.aws.internal.s3.S3Location;
 import io.github.rollcall.etcdcluster.backup.internal.TestDatabase;
 import io.github.rollcall.etcdcluster.backup.internal.history.GroupId;
-import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.S3Proxy;
@@ -129,7 +128,7 @@ class S3ContractTest {
         // Some compatible stores have no server-side encryption. A tool needs --no-sse there.
         Encryption encryption =
                 Boolean.getBoolean("rollcall.aws.no-sse") ? new Encryption.BucketDefault() : new Encryption.S3Managed();
-        HistoryStore store = (HistoryStore) S3BackupStore.open(
+        BackupStore store = (BackupStore) S3BackupStore.open(
                 run.clients(), new S3Location(bucket.name(), "etcd/"), encryption, PrefixGuard.none());
         byte[] bytes = TestDatabase.withDigest(TestDatabase.of(7, PART_BYTES + (1 << 20)));
         Provenance provenance = Provenance.unnumbered(
@@ -155,7 +154,7 @@ class S3ContractTest {
         }
 
         // The download fails unless the SHA-256 digest matches both the content and the key.
-        store.download(backup, folder.resolve("copy"));
+        S3BackupStoreTest.download(store, backup, folder.resolve("copy"));
         assertThat(Arrays.mismatch(Files.readAllBytes(folder.resolve("copy")), bytes))
                 .as("the first byte that differs")
                 .isEqualTo(-1);

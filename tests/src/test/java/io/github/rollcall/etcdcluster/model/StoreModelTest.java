@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,22 @@ class StoreModelTest {
 
         String next = backUp(product, moved, group, cluster, 8);
         assertThat(product.restore(moved, group, Set.of())).isEqualTo(next);
+    }
+
+    @Test
+    void backupsOfTwoFormatsInOneHistoryGiveTheNewest() {
+        ModelRelease product = ModelProduct.current();
+        ModelRelease older = ModelProduct.writingAs040();
+        Site group = new Site("prod", "us-east-1", "1");
+        ModelBucket bucket = new ModelBucket();
+        String newest = backUp(product, bucket, group, 1, 5);
+        older.recordRestore(bucket, group, new Member(2, 5, "i-2"), newest);
+        for (int revision = 6; revision <= 11; revision++) {
+            newest = backUp(revision == 7 ? product : older, bucket, group, 2, revision);
+        }
+
+        assertThat(product.restore(bucket, group, Set.of())).isEqualTo(newest);
+        assertThat(product.drillAndCheck(bucket, group, Set.of())).containsOnly(newest);
     }
 
     /** Stores a backup whose time grows with its revision, and returns its name. */

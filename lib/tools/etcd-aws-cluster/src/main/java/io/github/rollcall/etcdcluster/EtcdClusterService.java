@@ -53,18 +53,6 @@ public record EtcdClusterService(
     }
 
     /**
-     * Performs the task without a backup store.
-     *
-     * @return the parameters for etcd or etcdctl; no lines for {@link Mode#LEAVE} and {@link Mode#PROMOTE}
-     * @deprecated Use {@link #run(Mode, StartupPatience, BackupStore)}.
-     */
-    @Deprecated(since = "0.11.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public EtcdEnvironment run(Mode mode, StartupPatience startup) {
-        return run(mode, startup, null);
-    }
-
-    /**
      * Performs the task.
      *
      * @param store the backups to consider before a cluster is founded, or null if there is no store
@@ -79,18 +67,6 @@ public record EtcdClusterService(
         StartupPatience atBoot = task == Mode.START ? startup : new StartupPatience(Duration.ZERO);
         return inBackground(task, store, dependencies, (log, joiner) -> new WaitPolicy(patience, atBoot, log, shutdown)
                 .untilDone(() -> joiner.run(dependencies), joiner::restoreTime));
-    }
-
-    /**
-     * Logs what was found and what would be done without a backup store. Changes nothing and does not wait.
-     *
-     * @return the exit code
-     * @deprecated Use {@link #dryRun(Mode, BackupStore)}.
-     */
-    @Deprecated(since = "0.11.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public int dryRun(Mode mode) {
-        return dryRun(mode, null);
     }
 
     /**

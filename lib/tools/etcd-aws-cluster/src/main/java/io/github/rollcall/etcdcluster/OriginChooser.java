@@ -8,7 +8,6 @@ import io.github.rollcall.etcdcluster.backup.internal.history.BackupResolver;
 import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
 import io.github.rollcall.etcdcluster.backup.internal.history.History;
 import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
-import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
 import io.github.rollcall.etcdcluster.backup.internal.history.Requester;
 import io.github.rollcall.etcdcluster.backup.internal.history.RestoreRecord;
@@ -130,7 +129,7 @@ final class OriginChooser {
     }
 
     private Origin choose(HistoryReader backups, ClusterView view) {
-        HistoryStore store = backups.store();
+        BackupStore store = backups.store();
         BackupResolver resolver = new BackupResolver(listed, store, surroundings.requester(), Instant.now());
         if (choice instanceof RestoreChoice.Named named) {
             Optional<Backup> backup = store.locate(named.key());

@@ -6,7 +6,6 @@ import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.backup.Sizes;
 import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
 import io.github.rollcall.etcdcluster.backup.internal.BackupWork;
-import io.github.rollcall.etcdcluster.backup.internal.CheckedDownloads;
 import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
 import io.github.rollcall.etcdcluster.backup.internal.SpaceNeeded;
 import io.github.rollcall.etcdcluster.backup.internal.history.BackupResolver;
@@ -73,20 +72,9 @@ public final class RestoreDrill {
      * @param backups provides the store
      * @param folder the parent of the temporary folder
      * @param cluster provides {@code --asg} and the PATH
+     * @param group looks up the group that would restore {@code latest}
      * @param patience how long temporary failures of the store are retried
      * @param shutdown stops the drill
-     * @deprecated Use {@link #RestoreDrill(BackupService, Path, ClusterOptions, Supplier, Duration, Shutdown)}.
-     */
-    @Deprecated(since = "0.11.0")
-    public RestoreDrill(
-            BackupService backups, Path folder, ClusterOptions cluster, Duration patience, Shutdown shutdown) {
-        this(backups, folder, cluster, () -> Optional.ofNullable(cluster.group()), patience, shutdown);
-    }
-
-    /**
-     * Creates a drill for a group that {@code --asg} need not name.
-     *
-     * @param group looks up the group that would restore {@code latest}
      */
     public RestoreDrill(
             BackupService backups,
@@ -116,7 +104,7 @@ public final class RestoreDrill {
         try (Workspace workspace = new Workspace(folderFor(backup));
                 BackupProgress progress = BackupProgress.onTerminalOr(log)) {
             DownloadedBackup snapshot =
-                    attempts.retried(() -> download(backup, workspace.file("snapshot.db"), progress));
+                    attempts.retried(() -> backups.store().download(backup, workspace.file("snapshot.db"), progress));
             progress.begin("restoring");
             TemporaryEtcd etcd = new TemporaryEtcd(installed, command, workspace, attempts.shutdown());
             return attempts.once(() -> serve(etcd, snapshot, backup));
@@ -168,14 +156,6 @@ public final class RestoreDrill {
                             .formatted(folder, Sizes.format(free), Sizes.format(needed)));
         }
         return folder;
-    }
-
-    private DownloadedBackup download(Backup backup, Path file, BackupProgress progress) {
-        try {
-            return CheckedDownloads.from(backups.store()).download(backup, file, progress);
-        } catch (IOException e) {
-            throw RollcallException.of(ExitCode.CONFIG, "cannot verify the backup " + backup.key(), e);
-        }
     }
 
     private static Result serve(TemporaryEtcd etcd, DownloadedBackup snapshot, Backup backup) {

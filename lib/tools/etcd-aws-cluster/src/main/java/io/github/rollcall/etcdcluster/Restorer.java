@@ -6,7 +6,6 @@ import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
-import io.github.rollcall.etcdcluster.backup.internal.CheckedDownloads;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseSummary;
 import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
@@ -148,9 +147,9 @@ final class Restorer implements AutoCloseable {
         elapsed = elapsed.plusNanos(shutdown.nanoTime() - begun);
     }
 
-    private DownloadedBackup download(Backup backup, Path file, BackupProgress progress) throws IOException {
+    private DownloadedBackup download(Backup backup, Path file, BackupProgress progress) {
         try {
-            return CheckedDownloads.from(requireNonNull(store)).download(backup, file, progress);
+            return requireNonNull(store).download(backup, file, progress);
         } catch (RollcallException failure) {
             throw failure.exit() == ExitCode.DATA ? damaged(String.valueOf(failure.getMessage()), failure) : failure;
         }

@@ -23,7 +23,7 @@
  *   <li>Which backup a restore, a drill and a check choose: {@code BackupResolver}. Tested by {@code HistoryTest},
  *       {@code StoreModelTest}.
  *   <li>Which histories have been replaced, also if the backups do not record it: {@code Lineage}, {@code LegacyBackups}.
- *       Tested by {@code LineageRulesTest}, {@code ReleaseModelTest}.
+ *       Tested by {@code LineageRulesTest}, {@code StoreModelTest}.
  *   <li>Which history numbers contradict each other: {@code MergedStores}. Tested by {@code LineageRulesTest},
  *       {@code StoreModelTest}.
  *   <li>Which backups expire: {@code Retention}, {@code Pruner}. Tested by {@code RetentionTest}, {@code BackupRulesTest}.

@@ -1,6 +1,5 @@
 package io.github.rollcall.etcdcluster.backup;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -8,7 +7,6 @@ import java.time.format.DateTimeParseException;
 import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -41,43 +39,12 @@ public record Backup(
     /** Marks the name of a backup from a member that had no quorum. */
     private static final String NO_QUORUM = "_noquorum";
 
-    /** Within this time, the order of two backups can be the result of a slow upload or of clocks that differ. */
-    private static final Duration SIMULTANEOUS = Duration.ofMinutes(5);
-
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC)
             .withResolverStyle(ResolverStyle.STRICT);
     private static final String VERSION = "[0-9A-Za-z.-]{1,40}";
     private static final Pattern NAME = Pattern.compile("(\\d{8}T\\d{6}\\.\\d{3}Z)_([0-9a-f]{1,16})_r(\\d{1,18})_v("
             + VERSION + ")_([0-9a-f]{16})(?:" + NO_QUORUM + ")?\\.db");
-
-    /**
-     * Returns the backup with the most recent data, or empty if there are no backups. This is normally the newest backup. However,
-     * members without a quorum take their final backups at the same time, and a member that is behind can be the last to start.
-     * In that case, the result is the highest revision among the recent backups of the same cluster.
-     *
-     * @deprecated This method sees only the names, so it can return another cluster's data. Use {@link BackupService#resolve}.
-     */
-    @Deprecated(since = "0.5.0")
-    public static Optional<Backup> latest(List<Backup> backups) {
-        return backups.stream().min(NEWEST_FIRST).map(newest -> newest.mostAdvancedOf(backups));
-    }
-
-    private Backup mostAdvancedOf(List<Backup> backups) {
-        List<Backup> recent = backups.stream()
-                .filter(other -> other.clusterId == clusterId && !other.time.isBefore(time.minus(SIMULTANEOUS)))
-                .sorted(NEWEST_FIRST)
-                .toList();
-        Backup best = this;
-        for (Backup other : recent) {
-            best = other.revision > best.revision ? other : best;
-            if (!other.key.endsWith(NO_QUORUM + ".db")) {
-                // A quorum confirmed this backup, so an older one with a higher revision is from an earlier cluster.
-                break;
-            }
-        }
-        return best;
-    }
 
     /** Returns the last part of the key, without the prefix. */
     public String name() {

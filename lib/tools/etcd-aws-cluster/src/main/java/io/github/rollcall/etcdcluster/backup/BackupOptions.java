@@ -8,7 +8,6 @@ import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.internal.BackupWork;
 import io.github.rollcall.etcdcluster.backup.internal.history.GroupFinder;
-import io.github.rollcall.etcdcluster.backup.internal.history.Groups;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
@@ -128,19 +127,6 @@ public final class BackupOptions extends OptionGroup {
         Encryption encryption = s3.encryption().orElseGet(Encryption.S3Managed::new);
         return S3BackupStore.open(
                 clients, location, encryption, s3.guard(location, source, PrefixGuard.Content.BACKUPS));
-    }
-
-    /**
-     * Returns a service that takes backups without looking up the cluster's Auto Scaling group.
-     *
-     * @param store the result of {@link #store}
-     * @param etcd the certificates and the user for etcd
-     * @return the service
-     * @deprecated Use {@link #service(BackupStore, EtcdOptions, AwsClients, String)}.
-     */
-    @Deprecated(since = "0.11.0")
-    public BackupService service(BackupStore store, EtcdOptions etcd) {
-        return new BackupService(snapshots(etcd), store, retention(), Groups.UNKNOWN);
     }
 
     /**

@@ -62,18 +62,7 @@ public final class BackupService {
             boolean isPolicyRecorded,
             List<EtcdMember> recordedMembers,
             String policy,
-            String policySource) {
-        /**
-         * Creates a coverage that does not name the retention policy.
-         *
-         * @deprecated Use the constructor that also takes {@code policy} and {@code policySource}.
-         */
-        @Deprecated(since = "0.11.0")
-        @SuppressWarnings("InlineMeSuggester")
-        public Coverage(List<Backup> backups, boolean isPolicyRecorded, List<EtcdMember> recordedMembers) {
-            this(backups, isPolicyRecorded, recordedMembers, "", "");
-        }
-    }
+            String policySource) {}
 
     private final SnapshotTaker snapshots;
     private final BackupStore store;

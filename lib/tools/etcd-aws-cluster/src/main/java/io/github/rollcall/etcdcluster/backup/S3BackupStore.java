@@ -8,14 +8,12 @@ import io.github.rollcall.aws.internal.s3.PrefixGuard;
 import io.github.rollcall.aws.internal.s3.S3Bucket;
 import io.github.rollcall.aws.internal.s3.S3Location;
 import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
-import io.github.rollcall.etcdcluster.backup.internal.CheckedDownloads;
 import io.github.rollcall.etcdcluster.backup.internal.DamagedDatabaseException;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseCheck;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseSummary;
 import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
 import io.github.rollcall.etcdcluster.backup.internal.ProbedStore;
 import io.github.rollcall.etcdcluster.backup.internal.SnapshotDigest;
-import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
 import io.github.rollcall.etcdcluster.backup.internal.history.RestoreRecord;
 import io.github.rollcall.tool.DaemonThreads;
@@ -46,7 +44,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Stores backups as objects directly below a prefix of an S3 bucket. The client is created by the first call. Thread-safe. */
 @NullMarked
-final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads {
+final class S3BackupStore implements BackupStore, ProbedStore {
     /** This user metadata marks the objects that Rollcall wrote. Retention deletes no others. */
     private static final String MARKER = "rollcall-backup";
 
@@ -97,11 +95,6 @@ final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads
     public String problemOf(Expiration expiration) {
         return expiration.describe(S3Location.withoutQuery(url()))
                 + ", and a group that finds no backups creates an empty cluster";
-    }
-
-    @Override
-    public List<Backup> list() {
-        return contents().backups().stream().sorted(Backup.NEWEST_FIRST).toList();
     }
 
     @Override
@@ -184,13 +177,6 @@ final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads
     }
 
     @Override
-    public void download(Backup backup, Path file) {
-        try (BackupProgress progress = BackupProgress.onTerminal()) {
-            download(backup, file, progress);
-        }
-    }
-
-    @Override
     public DownloadedBackup download(Backup backup, Path file, BackupProgress progress) {
         try {
             Files.deleteIfExists(file);
@@ -205,7 +191,7 @@ final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads
                     throw failure("download " + url(backup), e);
                 }
                 DatabaseSummary data = verify(backup, content, progress.begin("checking", backup.size()));
-                return new DownloadedBackup(file, data, DownloadedBackup.Digest.VERIFIED);
+                return new DownloadedBackup(file, data);
             }
         } catch (IOException e) {
             discard(file);
@@ -218,11 +204,6 @@ final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads
             discard(file);
             throw e;
         }
-    }
-
-    @Override
-    public Backup upload(Snapshot snapshot) {
-        return upload(snapshot, Provenance.NONE);
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.github.rollcall.etcdcluster.MemberUpkeep;
 import io.github.rollcall.etcdcluster.MemberUpkeep.Quorum;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupService;
-import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Health;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
 import io.github.rollcall.etcdcluster.upkeep.TerminationPlan.Attempt;
@@ -144,7 +143,7 @@ final class MemberCare implements MembershipLoop.Actions {
 
     private boolean isUsable(BackupService service, Backup backup) {
         try {
-            return HistoryStore.of(service.store())
+            return service.store()
                     .describe(backup)
                     .filter(stored -> !stored.provenance().isSuspect())
                     .isPresent();

@@ -1,8 +1,11 @@
 package io.github.rollcall.etcdcluster.backup.internal.history;
 
 import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.backup.BackupStore.Contents;
 import io.github.rollcall.etcdcluster.backup.Snapshot;
-import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore.Contents;
+import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
+import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
 import io.github.rollcall.tool.RollcallException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -15,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** A store without content. Provenance passes through its stored form. */
-public class MemoryStore implements HistoryStore {
+public class MemoryStore implements BackupStore {
     private final Map<Backup, Description> backups = new LinkedHashMap<>();
     private final Map<String, String> objects = new HashMap<>();
     private final Set<Backup> outside = new HashSet<>();
@@ -91,12 +94,7 @@ public class MemoryStore implements HistoryStore {
     }
 
     @Override
-    public void download(Backup backup, Path file) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Backup upload(Snapshot snapshot) {
+    public DownloadedBackup download(Backup backup, Path file, BackupProgress progress) {
         throw new UnsupportedOperationException();
     }
 

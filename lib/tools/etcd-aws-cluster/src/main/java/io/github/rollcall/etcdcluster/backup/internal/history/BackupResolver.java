@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.backup.internal.history;
 
 import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Requester.GroupState;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -49,13 +50,13 @@ public final class BackupResolver {
 
     private final Histories histories;
     private final Lineage lineage;
-    private final HistoryStore store;
+    private final BackupStore store;
     private final Requester requester;
     private final GroupId group;
     private final Instant now;
 
     /** Creates a resolver for one listing of the store. */
-    public BackupResolver(Histories histories, HistoryStore store, Requester requester, Instant now) {
+    public BackupResolver(Histories histories, BackupStore store, Requester requester, Instant now) {
         this.histories = histories;
         this.lineage = new Lineage(histories);
         this.store = store;

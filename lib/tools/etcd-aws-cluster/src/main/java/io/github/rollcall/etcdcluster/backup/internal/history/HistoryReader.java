@@ -30,8 +30,8 @@ public final class HistoryReader {
     /** How many of the last uploads of each cluster ID are read. The store's clock may count only seconds. */
     private static final int LAST_UPLOADS = 3;
 
-    private final HistoryStore store;
-    private final Map<Backup, HistoryStore.Description> descriptions = new ConcurrentHashMap<>();
+    private final BackupStore store;
+    private final Map<Backup, BackupStore.Description> descriptions = new ConcurrentHashMap<>();
     private final Map<String, RecordState> records = new HashMap<>();
 
     /** The result of reading a record. */
@@ -43,16 +43,16 @@ public final class HistoryReader {
     private record Unreadable(String problem) implements RecordState {}
 
     public HistoryReader(BackupStore store) {
-        this.store = HistoryStore.of(store);
+        this.store = store;
     }
 
-    public HistoryStore store() {
+    public BackupStore store() {
         return store;
     }
 
     /** Lists the store. */
     public synchronized Histories read() {
-        HistoryStore.Contents contents = store.contents();
+        BackupStore.Contents contents = store.contents();
         descriptions.keySet().retainAll(new HashSet<>(contents.backups()));
         describeLastUploads(contents.backups());
         List<List<Backup>> runs = runs(contents.backups());
@@ -255,14 +255,14 @@ public final class HistoryReader {
         return new History(id.clusterId(), newest, usable, suspects, restore, problem);
     }
 
-    private HistoryStore.Description description(Backup backup) {
-        HistoryStore.Description known = descriptions.get(backup);
+    private BackupStore.Description description(Backup backup) {
+        BackupStore.Description known = descriptions.get(backup);
         if (known != null) {
             return known;
         }
         // Only retention deletes a backup between the listing and this request, and it never deletes the newest one.
-        Optional<HistoryStore.Description> found = store.describe(backup);
+        Optional<BackupStore.Description> found = store.describe(backup);
         found.ifPresent(description -> descriptions.put(backup, description));
-        return found.orElse(HistoryStore.Description.NONE);
+        return found.orElse(BackupStore.Description.NONE);
     }
 }

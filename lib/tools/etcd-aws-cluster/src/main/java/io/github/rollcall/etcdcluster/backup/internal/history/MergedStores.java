@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster.backup.internal.history;
 
+import io.github.rollcall.etcdcluster.backup.BackupStore;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -20,9 +21,9 @@ import org.jspecify.annotations.NullMarked;
 final class MergedStores {
     private final Histories histories;
     private final Lineage lineage;
-    private final HistoryStore store;
+    private final BackupStore store;
 
-    MergedStores(Histories histories, Lineage lineage, HistoryStore store) {
+    MergedStores(Histories histories, Lineage lineage, BackupStore store) {
         this.histories = histories;
         this.lineage = lineage;
         this.store = store;
