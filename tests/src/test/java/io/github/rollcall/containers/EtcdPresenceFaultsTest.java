@@ -1,6 +1,7 @@
 package io.github.rollcall.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
@@ -358,5 +359,16 @@ class EtcdPresenceFaultsTest extends EtcdPresenceScene {
 
         assertThat(run.signal("TERM").exit()).as("%s", run).isZero();
         assertThat(run.err()).doesNotContain("warning", "error", "lease lost");
+    }
+
+    @Test
+    void aCertificateForAnotherHostIsReportedAsSuch() {
+        DockerProxy proxy = closed(DockerProxy.withTls(docker(), folder));
+        Map<String, String> tls = Map.of("DOCKER_TLS_VERIFY", "1", "DOCKER_CERT_PATH", proxy.certPath());
+        var client = new DockerContainers(proxy.host().replace("127.0.0.1", "localhost"), tls, Duration.ofMinutes(2));
+
+        assertThatThrownBy(() -> client.list(List.of(), List.of()))
+                .hasMessageContaining("certificate")
+                .hasMessageContaining("matching localhost");
     }
 }

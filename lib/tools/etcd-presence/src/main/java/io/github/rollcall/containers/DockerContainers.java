@@ -14,6 +14,7 @@ import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DefaultDockerCmdExecFactory;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
+import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient;
 import io.github.rollcall.containers.internal.docker.Bindings;
 import io.github.rollcall.containers.internal.docker.ContainerDetails;
@@ -324,7 +325,12 @@ public final class DockerContainers {
     }
 
     private DockerHttpClient http(Duration silence) {
-        return DockerTransport.open(endpoint, timeout, silence);
+        return new ApacheDockerHttpClient.Builder()
+                .dockerHost(endpoint.uri())
+                .sslConfig(endpoint.tls())
+                .connectionTimeout(timeout)
+                .responseTimeout(silence)
+                .build();
     }
 
     /** What a failure comes to, in no parser's or proxy's words. @throws Error where it failed by that, in this process */
