@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.EtcdJson;
 import io.github.rollcall.harness.EtcdLab;
@@ -65,19 +64,8 @@ class DeniedDnsNameTest extends EtcdPresenceScene {
     }
 
     @Test
-    void theContainerIsPublishedAsInTheReleaseWithoutComposeNames() throws Exception {
+    void theContainerIsPublishedWithoutItsComposeName() throws Exception {
         String[] options = options("api");
-        ToolRunner.Run released = closed(Release.V0_3_0
-                .tool("EtcdPresence")
-                .env("DOCKER_HOST", docker().host())
-                .env("ETCDCTL_USER", "presence:right")
-                .args("--root", root)
-                .args(options)
-                .start());
-        released.says("published");
-        String before = keysInEtcd();
-        assertThat(released.signal("TERM").exit()).isZero();
-        assertThat(before).contains(DOMAIN + "api/80/", root + "/" + web + "/80/port");
 
         InProcess.Run run = closed(etcdPresence(options)
                 .args("--http", Ports.hostAndPort(), "--interval", "1s")
@@ -85,7 +73,9 @@ class DeniedDnsNameTest extends EtcdPresenceScene {
                 .start());
 
         run.says(web + ": published");
-        assertThat(keysInEtcd()).isEqualTo(before);
+        assertThat(keysInEtcd())
+                .contains(DOMAIN + "api/80/", root + "/" + web + "/80/port")
+                .doesNotContain("compose");
         assertThat(run.err()).containsOnlyOnce("warning").contains(DOMAIN + "compose/shop/api/");
         assertThat(run.err().lines().filter(line -> line.startsWith(web + ": published")))
                 .noneMatch(line -> line.contains("compose"));

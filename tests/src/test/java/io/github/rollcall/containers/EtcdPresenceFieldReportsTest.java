@@ -7,7 +7,6 @@ import com.google.gson.JsonObject;
 import io.github.rollcall.harness.DockerProxy;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess.Run;
-import io.github.rollcall.harness.Ports;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -89,16 +88,6 @@ class EtcdPresenceFieldReportsTest extends EtcdPresenceScene {
         proxy.answerLists(list.replace("1 minute", "1 minute (unhealthy)"));
 
         run.says(web + ": published", 2);
-    }
-
-    @Test
-    void theDeprecatedCounterOfEventsIsExported() throws Exception {
-        Run run = started("--container", web, "--http", Ports.hostAndPort()).says("ready");
-        container(web, "-p", "80");
-
-        await().untilAsserted(() -> assertThat(http(run, "/metrics").body())
-                .contains("# HELP rollcall_docker_events_total Deprecated")
-                .containsPattern("(?m)^rollcall_docker_events_total [1-9]"));
     }
 
     @Test

@@ -4,53 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.ec2.IdentityOptions;
-import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** The readiness of {@link EtcdPresenceService} between Docker's first list and the first write. */
 class EtcdPresenceReadinessTest extends EtcdPresenceScene {
-    @Test
-    @SuppressWarnings("deprecation")
-    void theDeprecatedConstructorsStillPublish() {
-        container(web, "-p", "80");
-        PresenceOptions options = ContainerWatcherTest.options("--container", web, "--root", root);
-        Supplier<DockerContainers> docker =
-                () -> new DockerContainers(docker().host(), Map.of(), Duration.ofSeconds(30));
-
-        assertPublishes(shutdown ->
-                new EtcdPresenceService(docker.get(), etcd().connect(), options, Monitoring.none(), shutdown));
-        assertPublishes(shutdown -> new EtcdPresenceService(
-                docker.get(),
-                etcd().connect(),
-                options,
-                new DiscoveryOptions(),
-                () -> new InstanceIdentity("i-1", "10.0.0.1", "us-east-1", null),
-                Lifecycle.none(),
-                Monitoring.none(),
-                shutdown));
-    }
-
-    private void assertPublishes(Function<Shutdown, EtcdPresenceService> constructor) {
-        Shutdown shutdown = Shutdown.byCode();
-        closed(() -> shutdown.request("the end of the test"));
-        EtcdPresenceService service = constructor.apply(shutdown);
-        CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(service::run, task -> new Thread(task).start());
-
-        await().until(() -> service.notReadyBecause() == null);
-        assertThat(etcd().all(root + "/")).isEqualTo(keys(web, "80"));
-        shutdown.request("done");
-        assertThat(exit.join()).isZero();
-        assertThat(etcd().all(root + "/")).isEmpty();
-    }
-
     @Test
     void itIsNotReadyBeforeTheFirstKeysAreWritten() {
         container(web, "-p", "80");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.core.DockerClientConfig;
 import io.github.rollcall.containers.PublishedPorts.Address;
+import io.github.rollcall.containers.internal.docker.Obstacles;
 import io.github.rollcall.containers.internal.rules.Endpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,7 +66,6 @@ class PublishedPortsTest {
     @Test
     void withoutAPublishedPortItIsNotPublished() {
         assertThat(running("{'PrivatePort': 80, 'Type': 'tcp'}").ports()).isEmpty();
-        assertThat(running().notPublishedBecause(false)).isEqualTo("without a published port");
     }
 
     @ParameterizedTest
@@ -104,8 +104,8 @@ class PublishedPortsTest {
             String state, String status, String obstacle, String obstacleWithoutHealth) {
         PublishedPorts web = of(state, status, port("10.0.0.1", 80, 8080, "tcp"));
 
-        assertThat(web.notPublishedBecause(false)).isEqualTo(obstacle);
-        assertThat(web.notPublishedBecause(true)).isEqualTo(obstacleWithoutHealth);
+        assertThat(Obstacles.toServing(web, false).orElse(null)).isEqualTo(obstacle);
+        assertThat(Obstacles.toServing(web, true).orElse(null)).isEqualTo(obstacleWithoutHealth);
     }
 
     @Test
@@ -113,6 +113,6 @@ class PublishedPortsTest {
         PublishedPorts dead = parse("{'Id': 'c0', 'Names': [], 'State': 'dead'}");
 
         assertThat(dead.name()).isEmpty();
-        assertThat(dead.notPublishedBecause(true)).isEqualTo("dead");
+        assertThat(Obstacles.toServing(dead, true).orElse(null)).isEqualTo("dead");
     }
 }

@@ -69,10 +69,6 @@ record ContainerReport(KeyWriter publisher, ContainerWatcher watcher, Lifecycle 
                     Instant lastSeen = watcher.lastSeen();
                     return lastSeen == null ? 0 : lastSeen.toEpochMilli() / 1_000.0;
                 });
-        metrics.counter(
-                "rollcall_docker_events_total",
-                "Deprecated: use rollcall_docker_last_seen_timestamp_seconds. Events that Docker has reported",
-                () -> (double) watcher.events());
         metrics.counter("rollcall_lease_losses_total", "Leases in etcd that were lost", each, container ->
                 (double) container.leaseLosses());
         lifecycle.addTo(metrics);

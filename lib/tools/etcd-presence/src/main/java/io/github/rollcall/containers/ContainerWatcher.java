@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -68,7 +67,6 @@ final class ContainerWatcher {
     /** Containers that were healthy and are listed as unhealthy, which Docker could not be asked to confirm yet. */
     private final Set<String> unconfirmed = new HashSet<>();
 
-    private final AtomicLong events = new AtomicLong();
     private volatile EventStream stream;
     private volatile Instant lastSeen;
 
@@ -161,7 +159,6 @@ final class ContainerWatcher {
     /** Waits for events. What has ended is not seen any more, in case Docker does not answer. @return whether there were any */
     private boolean hear(Duration atMost) {
         List<ContainerEvent> happened = stream.poll(atMost);
-        events.addAndGet(happened.size());
         for (ContainerEvent event : happened) {
             if (event.action().equals("start")) {
                 seen.remove(event.id());
@@ -234,11 +231,6 @@ final class ContainerWatcher {
             return problem.getMessage();
         }
         return lastSeen == null ? "Docker has not listed its containers yet" : null;
-    }
-
-    /** Returns the number of events that Docker has reported. */
-    long events() {
-        return events.get();
     }
 
     /** When Docker was last asked for all containers and answered; null before. */

@@ -83,61 +83,7 @@ public final class EtcdPresenceService implements Monitored {
     private Optional<Presence> reported = Optional.empty();
 
     /**
-     * Creates a service that publishes only the keys below {@code --root}. It makes no request yet.
-     *
-     * @throws RollcallException with the exit code for usage errors, if an option is invalid
-     * @deprecated Use the constructor that takes {@link IdentityOptions} and {@link DrainOptions}.
-     */
-    @Deprecated(since = "0.11.0")
-    public EtcdPresenceService(
-            DockerContainers docker,
-            EtcdConnection etcd,
-            PresenceOptions options,
-            Monitoring monitoring,
-            Shutdown shutdown) {
-        this(
-                docker,
-                etcd,
-                options,
-                new DiscoveryOptions(),
-                EtcdPresenceService::noInstance,
-                Lifecycle.none(),
-                monitoring,
-                shutdown);
-    }
-
-    /**
-     * Creates a service that can also announce containers to lbmanager, write DNS records and follow the instance's lifecycle. It
-     * makes no request yet.
-     *
-     * @param instance identifies this instance. It is called only if {@code --announce} or {@code --dns} needs it.
-     * @param lifecycle tells when all containers must be withdrawn. The service starts and closes it.
-     * @throws RollcallException with the exit code for usage errors, if an option is invalid
-     * @deprecated Use the constructor that takes {@link IdentityOptions} and {@link DrainOptions}.
-     */
-    @Deprecated(since = "0.11.0")
-    public EtcdPresenceService(
-            DockerContainers docker,
-            EtcdConnection etcd,
-            PresenceOptions options,
-            DiscoveryOptions discovery,
-            Supplier<InstanceIdentity> instance,
-            Lifecycle lifecycle,
-            Monitoring monitoring,
-            Shutdown shutdown) {
-        this(
-                docker,
-                etcd,
-                options,
-                discovery,
-                instance,
-                Draining.withoutWaits(lifecycle, options.ttl),
-                monitoring,
-                shutdown);
-    }
-
-    /**
-     * Creates a service that can also linger and complete lifecycle hooks. It makes no request yet.
+     * Creates the service. It makes no request yet.
      *
      * @throws RollcallException with the exit code for usage errors, if an option is invalid
      */
@@ -150,32 +96,13 @@ public final class EtcdPresenceService implements Monitored {
             DrainOptions drain,
             Monitoring monitoring,
             Shutdown shutdown) {
-        this(
-                docker,
-                etcd,
-                options,
-                discovery,
-                identity::instance,
-                drain.draining(identity, options.ttl),
-                monitoring,
-                shutdown);
-    }
-
-    private EtcdPresenceService(
-            DockerContainers docker,
-            EtcdConnection etcd,
-            PresenceOptions options,
-            DiscoveryOptions discovery,
-            Supplier<InstanceIdentity> instance,
-            Draining draining,
-            Monitoring monitoring,
-            Shutdown shutdown) {
+        Draining draining = drain.draining(identity, options.ttl);
         options.check();
         this.docker = docker;
         this.etcd = etcd;
         this.options = options;
         this.discovery = discovery.discovery();
-        this.instance = instance;
+        this.instance = identity::instance;
         this.lifecycle = draining.lifecycle();
         this.monitoring = monitoring;
         this.shutdown = shutdown;
@@ -209,10 +136,6 @@ public final class EtcdPresenceService implements Monitored {
                     new AwsMemberSource(draining.aws().orElseThrow()),
                     DnsChangeLog.in(etcd, discovery.announcePath().orElseThrow().toString()));
         }
-    }
-
-    private static InstanceIdentity noInstance() {
-        throw new IllegalStateException("no option needs the instance's identity");
     }
 
     /**

@@ -3,7 +3,6 @@ package io.github.rollcall.containers;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.rollcall.containers.internal.docker.Bindings;
 import io.github.rollcall.containers.internal.docker.ContainerPort;
-import io.github.rollcall.containers.internal.docker.Obstacles;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
@@ -101,11 +100,6 @@ public record PublishedPorts(String id, String name, String state, String health
 
     PublishedPorts as(String state, String health) {
         return new PublishedPorts(id, name, state, health, ports);
-    }
-
-    /** Why it is not to be published, in a word or two, or null when it is. A paused one answers nobody. */
-    public String notPublishedBecause(boolean ignoreHealth) {
-        return Obstacles.toServing(this, ignoreHealth).orElse(ports.isEmpty() ? Obstacles.NO_PORT : null);
     }
 
     /** Its keys and values below {@code root}. */

@@ -20,9 +20,4 @@ public record Draining(
         boolean hasLaunchHook,
         Duration linger,
         Duration timeout,
-        Duration ttl) {
-    /** Returns the settings that only withdraw the containers during a notice. */
-    public static Draining withoutWaits(Lifecycle lifecycle, Duration ttl) {
-        return new Draining(lifecycle, Optional.empty(), false, Duration.ZERO, Duration.ZERO, ttl);
-    }
-}
+        Duration ttl) {}
