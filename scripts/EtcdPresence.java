@@ -23,7 +23,6 @@ import io.github.rollcall.process.MonitoringOptions;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Tool;
 import java.time.Duration;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -96,13 +95,6 @@ class EtcdPresence extends Tool {
     @Option(names = "--json", description = "With --check or --status, print JSON instead of a table.")
     private boolean json;
 
-    @Option(
-            names = "--replaces",
-            split = ",",
-            hidden = true,
-            description = "The IDs of the old replicas, from deploy.sh.")
-    private List<String> oldIds = List.of();
-
     public static void main(String... args) {
         Tool.main(new EtcdPresence(), args);
     }
@@ -115,11 +107,9 @@ class EtcdPresence extends Tool {
     @Override
     public Integer call() {
         check(!json || status || check.isRequested(), "--json requires --check or --status");
-        check(oldIds.isEmpty() || (status && !json), "--replaces requires --status without --json");
         if (status) {
             check(!check.isRequested(), "--status and --check cannot be used together");
-            var command = new EtcdPresenceStatus(docker(), presence, discovery, identity, aws);
-            return oldIds.isEmpty() ? command.print(System.out, json) : command.judgeReplacement(System.out, oldIds);
+            return new EtcdPresenceStatus(docker(), presence, discovery, identity, aws).print(System.out, json);
         }
         drain.with(leave, hooks, aws);
         if (check.isRequested()) {
@@ -155,9 +145,7 @@ class EtcdPresence extends Tool {
             header = "Replaces the replicas of a Compose service without a gap.",
             description = {
                 "%nRun it in the folder of compose.yaml. The old replicas are withdrawn only after AWS shows the new replicas in service,"
-                        + " and they stop only after AWS shows them deregistered. After an interruption, run it again.",
-                "Warning: the running daemon must be 0.17.0 or later. An older daemon is detected only if an old replica is in a verified"
-                        + " target group. Otherwise, as with --no-target or --unverified, the old replicas can stop while they get requests.%n"
+                        + " and they stop only after AWS shows them deregistered. After an interruption, run it again.%n"
             },
             exitCodeList = {
                 "0:the new replicas have replaced the old replicas, or --check found no failure",

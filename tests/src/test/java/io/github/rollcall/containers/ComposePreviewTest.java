@@ -45,7 +45,7 @@ class ComposePreviewTest {
                 "EXPOSE 81 53/udp",
                 "VOLUME /data /cache /kept",
                 "HEALTHCHECK CMD true");
-        shop = new ComposeProject(docker, "shop", folder).withoutMarker();
+        shop = new ComposeProject(docker, "shop", folder);
         variables.putAll(shop.variables());
     }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.DockerServer;
-import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
@@ -25,8 +24,6 @@ final class ComposeProject {
     private final DockerServer docker;
     private final String name;
     private final Path folder;
-    private String baseFiles = EXAMPLE.resolve("compose.yaml") + ":"
-            + ToolRunner.root().resolve("tests/src/test/resources/compose/marker.yaml");
 
     ComposeProject(DockerServer docker, String name, Path parent) throws IOException {
         this.docker = docker;
@@ -34,16 +31,7 @@ final class ComposeProject {
         folder = Files.createDirectories(parent.resolve(name));
         Path plugins = Files.createDirectories(folder.resolve("config/cli-plugins"));
         Files.createSymbolicLink(plugins.resolve("docker-compose"), program().orElseThrow());
-        // deploy.sh must not find an lbmanager unit of this machine.
-        Files.createSymbolicLink(
-                Files.createDirectories(folder.resolve("bin")).resolve("systemctl"), Path.of("/bin/false"));
-        status("exit 0");
         override("");
-    }
-
-    /** Sets the shell commands that deploy.sh runs as etcd-presence. */
-    void status(String commands) throws IOException {
-        Programs.write(folder.resolve("bin/etcd-presence"), "#!/bin/sh\n" + commands + "\n");
     }
 
     /** Skips the test if Compose is missing, and fails it on a CI server. */
@@ -105,16 +93,6 @@ final class ComposeProject {
         return run.out().strip();
     }
 
-    /** Returns the messages of deploy.sh. */
-    static List<String> messages(ToolRunner.Run run) {
-        return run.err().lines().filter(line -> line.startsWith("deploy.sh: ")).toList();
-    }
-
-    /** Returns examples/compose/deploy.sh for this project. */
-    ToolRunner deploy(String service) {
-        return inProject(ToolRunner.command(EXAMPLE.resolve("deploy.sh").toString(), service));
-    }
-
     /** Returns a shell command that runs in a folder. Compose gets neither the example's files nor the project's name. */
     ToolRunner shell(Path in, String command) {
         return inProject(ToolRunner.command("sh", "-c", "cd \"$0\" && " + command, in.toString()))
@@ -134,23 +112,17 @@ final class ComposeProject {
     Map<String, String> variables() {
         return Map.of(
                 "PATH",
-                folder.resolve("bin") + ":" + DockerServer.path(),
+                DockerServer.path(),
                 "DOCKER_HOST",
                 docker.host(),
                 "DOCKER_CONFIG",
                 folder.resolve("config").toString(),
                 "COMPOSE_FILE",
-                baseFiles + ":" + folder.resolve("override.yaml"),
+                EXAMPLE.resolve("compose.yaml") + ":" + folder.resolve("override.yaml"),
                 "TMPDIR",
                 folder.toString(),
                 "COMPOSE_PROJECT_NAME",
                 name);
-    }
-
-    /** Leaves out the health check that only deploy.sh needs. */
-    ComposeProject withoutMarker() {
-        baseFiles = EXAMPLE.resolve("compose.yaml").toString();
-        return this;
     }
 
     void down() {

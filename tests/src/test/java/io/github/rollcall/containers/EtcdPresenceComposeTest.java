@@ -22,6 +22,8 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
     private final String path = "/lb-" + own;
     private final String domain = own + ".example.com";
 
+    private final ContainerTargetGroup group = closed(new ContainerTargetGroup());
+
     /** Each test has its own daemon, because it replaces the example's image. */
     private DockerServer daemon;
 
@@ -58,17 +60,11 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
 
     /** Starts two replicas, and returns the traffic to their target group. */
     private Traffic serving(ComposeProject shop) throws IOException {
-        ContainerTargetGroup group = closed(new ContainerTargetGroup());
         closed(InProcess.script("LbManager")
                         .env("ETCDCTL_ENDPOINTS", etcd().url().toString())
                         .args("--endpoint-url", group.url().toString(), "--config-path", path)
                         .start())
                 .says("lbmanager: ready");
-        shop.status("AWS_ENDPOINT_URL=%s exec '%s' --instance-id i-1 \"$@\""
-                .formatted(
-                        group.url(),
-                        String.join(
-                                "' '", ToolRunner.withoutJbang("EtcdPresence").words())));
         shop.compose("up", "-d", "--scale", "api=2");
         await().until(() -> group.targets().size() == 2);
         Traffic traffic = closed(new Traffic(daemon, group::targets));
@@ -76,12 +72,16 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
         return traffic;
     }
 
-    private static ToolRunner.Run deploy(ComposeProject project) {
-        ToolRunner.Run run = project.deploy("api")
-                .env("JOIN_SECONDS", "2")
-                .env("DRAIN_SECONDS", "8")
-                .start();
-        // A deployment starts several JVMs and waits for health checks, which can take minutes beside other tests.
+    private Run deploy(ComposeProject project) {
+        InProcess command = InProcess.script("EtcdPresence")
+                .aws(group.url())
+                .args("deploy", "api", "--instance-id", "i-1", "--config-path", path)
+                .args("--replicas", "2", "--overlap", "2s", "--linger", "8s");
+        for (var variable : project.variables().entrySet()) {
+            command = command.env(variable.getKey(), variable.getValue());
+        }
+        Run run = closed(command.start());
+        // A deployment waits for health checks, which can take minutes beside other tests.
         run.exit(ToolRunner.LONG_PATIENCE);
         return run;
     }
@@ -101,12 +101,12 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
 
         ComposeProject.buildImage(daemon, folder, "second");
         shop.override("ports: !override ['21200-21299:80']");
-        ToolRunner.Run deployment = deploy(shop);
+        Run deployment = deploy(shop);
         int count = traffic.responses().size();
         await().until(() -> traffic.responses().size() > count + 4);
 
         assertThat(deployment.exit()).as("%s", deployment).isZero();
-        assertThat(ComposeProject.messages(deployment)).noneMatch(message -> message.contains("warning"));
+        assertThat(deployment.err()).doesNotContain("warning");
         assertThat(etcd().all(path + "/").keySet()).hasSize(2).allMatch(key -> key.matches(".*:212\\d\\d"));
         assertThat(traffic.responses()).doesNotContain(Traffic.FAILED).endsWith("second", "second", "second");
         assertThat(daemon.docker("ps", "-a", "--format", "{{.Names}}", "--filter", "label=com.docker.compose.project")
@@ -123,12 +123,14 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
         presence();
         Traffic traffic = serving(shop);
 
-        assertThat(deploy(shop).err()).contains("could not be started", "the old replicas still serve");
+        assertThat(deploy(shop).exit()).isEqualTo(75);
+        assertThat(shop.compose("ps", "--all", "--format", "{{.Name}}").lines())
+                .containsExactly("shop-api-1", "shop-api-2");
 
         shop.override("ports: !override ['21200-21203:80']");
         for (String release : List.of("second", "third")) {
             ComposeProject.buildImage(daemon, folder, release);
-            ToolRunner.Run deployment = deploy(shop);
+            Run deployment = deploy(shop);
             assertThat(deployment.exit()).as("%s", deployment).isZero();
             await().until(() -> traffic.responses().contains(release));
         }
@@ -143,7 +145,7 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
         Traffic traffic = serving(shop);
 
         ComposeProject.buildImage(daemon, folder, "");
-        assertThat(deploy(shop).err()).contains("the old replicas still serve");
+        assertThat(deploy(shop).exit()).isEqualTo(75);
         assertThat(traffic.responses()).containsOnly("first");
 
         ComposeProject.buildImage(daemon, folder, "second");

@@ -3,7 +3,6 @@ package io.github.rollcall.containers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.DockerServer;
 import io.github.rollcall.harness.InProcess;
@@ -48,7 +47,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         ComposeProject.mustBeThere();
         daemon = closed(DockerServer.start());
         ComposeProject.buildImage(daemon, folder, "first");
-        shop = new ComposeProject(daemon, "shop", folder).withoutMarker();
+        shop = new ComposeProject(daemon, "shop", folder);
         aws = closed(StrictAws.inRealTime().withoutLimits());
         aws.targetGroup("api").healthyAfter(Duration.ZERO);
         closed(InProcess.script("LbManager")
@@ -514,9 +513,6 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         ToolRun first = closed(deploy(ToolRunner.withoutJbang("EtcdPresence"), "--linger", "10m")
                 .start());
         await().until(() -> first.err().contains("are deregistered;"));
-        ToolRunner.Run script = closed(shop.deploy("api").start());
-        await().until(() -> script.err().contains("waiting for another deployment"));
-        script.close();
         exits(75, deploying().says("another deployment holds the lock").signal("TERM"));
         assertThat(checked().row("lock").result()).isEqualTo("failed");
         first.signal("KILL").exit();
@@ -561,20 +557,23 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
 
     @Test
     @Tag(Tier.LONG)
-    void anOldDaemonCostsNoTraffic() throws IOException {
-        closed(Release.V0_16_0
-                .tool("EtcdPresence")
-                .env("DOCKER_HOST", daemon.host())
-                .env("ETCDCTL_ENDPOINTS", etcd().url().toString())
-                .args("--root", root)
-                .args(daemonOptions())
-                .start());
-        up(FAST);
-        Traffic traffic = traffic();
+    void anImageIsBuiltOnceAndTheReplicasRunIt() throws IOException {
+        Path context = Files.createDirectory(folder.resolve("context"));
+        Files.writeString(context.resolve("Dockerfile"), "FROM nginx:stable-alpine\nLABEL built=yes\n");
+        up("labels: !reset {}");
+        shop.override("labels: !reset {}, image: shop-api, pull_policy: build, build: {no_cache: true, context: '%s'}"
+                .formatted(context));
 
-        assertThat(exits(75, deploying("--timeout", "1m"))).contains("0.17.0 or later", "again with --replicas 1");
+        // The classic builder needs no plugin.
+        exits(0, closed((Run) deploy(InProcess.script("EtcdPresence"), "--no-target", "--linger=0s")
+                .env("DOCKER_BUILDKIT", "0")
+                .start()));
 
-        assertThat(containers()).containsExactly("shop-api-1", "shop-api-2");
-        assertThat(traffic.responses()).containsOnly("first");
+        String image = daemon.docker("image", "inspect", "--format", "{{.Id}}", "shop-api");
+        assertThat(daemon.docker("inspect", "--format", "{{.Image}}", "shop-api-2"))
+                .isEqualTo(image);
+        assertThat(daemon.docker("images", "--quiet", "--filter", "label=built=yes")
+                        .lines())
+                .hasSize(1);
     }
 }

@@ -61,48 +61,11 @@ class EtcdPresenceStatusTest extends EtcdPresenceScene {
     }
 
     @Test
-    void theOldReplicaStaysUntilTheNewOneIsInService() {
-        String old = "--replaces=" + container(web, "-p", "80", "--label", label);
-        show("i-1", published(web, "80"), "healthy", "");
-        assertResult(status(old), 14, "is in service");
-
-        container(db, "-p", "80", "--label", label);
-        String port = published(db, "80");
-        assertResult(status(old), 14, db + " at i-1:" + port + " is absent");
-        show("i-2", port, "healthy", "");
-        assertResult(status(old), 10, "is absent");
-        show("i-1", port, "healthy", "");
-        assertThat(status(old).exit()).isZero();
-
-        aws.heal();
-        aws.unavailable(HEALTH, 1);
-        assertResult(status(old), 13, "server error");
-        aws.cut(AwsProxy.ANY, AwsProxy.ALWAYS);
-        assertResult(status(old), 12, group);
-    }
-
-    @Test
-    void aReleaseWhoseLabelYieldsNoMemberReplacesNothing() {
-        String old = container(web, "-p", "80", "--label", label);
+    void aLabelThatYieldsNoMemberIsNamed() {
         container(db, "-p", "8080", "--label", label);
-        show("i-1", published(web, "80"), "healthy", "");
 
-        assertResult(status("--replaces", old), 14, "port 80 is not published");
         assertResult(status(), 0, "not announced label");
-    }
-
-    @Test
-    void aDeploymentIgnoresTheTargetsThatItLeavesAndThoseOfTheWholeHost() {
-        String old = container(web, "-p", "80", "--label", label);
-        container(
-                db,
-                "-p",
-                "80",
-                "--label",
-                "rollcall.announce=elb/us-east-1/web/multiple,route53/us-east-1/Z1/example.com/multiple");
-        aws.unavailable(AwsProxy.ANY, AwsProxy.ALWAYS);
-
-        assertThat(status("--replaces", old).exit()).isZero();
+        assertResult(status(), 0, "port 80 is not published");
     }
 
     @Test
@@ -131,29 +94,5 @@ class EtcdPresenceStatusTest extends EtcdPresenceScene {
         container(web, "-p", "80", "--label", "rollcall.announce=route53/us-east-1/" + zone + "/" + name + "/multiple");
 
         assertResult(status(), 0, "10.0.1.7 listed");
-    }
-
-    @Test
-    void aMissingTargetIsAMistakeEvenIfItsHealthIsDenied() {
-        String old = container(web, "-p", "80", "--label", label);
-        show("i-1", published(web, "80"), "healthy", "");
-        container(
-                db,
-                "-p",
-                "80",
-                "--label",
-                "rollcall.announce=alb/us-east-1/admim/multiple,elb/us-east-1/admim/multiple");
-        aws.refuse("DescribeInstanceHealth", AwsProxy.ALWAYS);
-
-        assertResult(status("--replaces", old), 14, "has a mistake: alb/us-east-1/admim: the load balancer or");
-        assertResult(status("--replaces", old), 14, "elb/us-east-1/admim: the load balancer or");
-    }
-
-    @Test
-    void anInvalidFirstLabelIsAMistakeIfTheOldReplicaHasAFixedPort() {
-        String old = container(web, "-p", "21199:80");
-        container(db, "-p", "80", "--label", label.replace("announce", "anounce"));
-
-        assertResult(status("--replaces", old), 14, "has a mistake: label 'rollcall.80.anounce'");
     }
 }

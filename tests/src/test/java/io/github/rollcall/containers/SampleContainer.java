@@ -32,7 +32,7 @@ public final class SampleContainer {
     private final ObjectNode inspected = json("{'State':{}}");
     private boolean isInspected = true;
 
-    SampleContainer(String id) {
+    public SampleContainer(String id) {
         listed.put("Id", id.repeat(64));
     }
 
@@ -52,12 +52,12 @@ public final class SampleContainer {
         return this;
     }
 
-    SampleContainer state(String state) {
+    public SampleContainer state(String state) {
         listed.put("State", state);
         return this;
     }
 
-    SampleContainer label(String name, String value) {
+    public SampleContainer label(String name, String value) {
         listed.withObjectProperty("Labels").put(name, value);
         return this;
     }
@@ -102,7 +102,7 @@ public final class SampleContainer {
         return this;
     }
 
-    Publication with(String... args) {
+    public Publication with(String... args) {
         return on(HOST, args);
     }
 

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
-import java.nio.file.Files;
-import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -36,30 +34,17 @@ class ComposeGuideTest extends ComposeScene {
         assertThat(statuses).containsOnly(200);
         guide.assertFollowedBefore("etcdctl txn");
 
-        // A user without root adds the health check that the deprecated script needs.
+        // A user without root can deploy, although root has created the lock's file.
+        old = fleet.balancer().registered();
         host.sh(
                 """
-                sed -i 's|test: .*|test: test ! -e /dev/shm/draining|' compose.yaml
                 useradd --create-home --groups docker deployer; cp compose.yaml ~deployer
                 su deployer -c "cd && etcd-presence deploy api --overlap 5s"
                 """);
-        String script = Base64.getEncoder()
-                .encodeToString(Files.readAllBytes(ToolRunner.root().resolve("examples/compose/deploy.sh")));
-        old = fleet.balancer().registered();
-        assertThat(host.sh("echo " + script + " | base64 -d > deploy.sh; JOIN_SECONDS=5 sh deploy.sh api 2>&1"))
-                .doesNotContain("not verified");
         assertThat(fleet.balancer().registered()).hasSize(2).doesNotContainAnyElementsOf(old);
 
-        // While AWS is down, a deployment is rolled back. The script's clock runs 100 times as fast.
         aws.unavailable(AwsProxy.ANY, AwsProxy.ALWAYS);
         String replicas = host.sh("docker ps --quiet");
-        var run = host.run(
-                """
-                mkdir /fast; echo 'echo $(/bin/date +%s)00' > /fast/date; chmod +x /fast/date
-                PATH=/fast:$PATH JOIN_SECONDS=1 DRAIN_SECONDS=1 sh deploy.sh api
-                """);
-
-        assertThat(run.exit()).as("%s", run).isEqualTo(75);
         assertThat(host.run("etcd-presence deploy api").exit()).isEqualTo(78);
         assertThat(host.sh("docker ps --quiet")).isEqualTo(replicas);
         assertThat(statuses).containsOnly(200);

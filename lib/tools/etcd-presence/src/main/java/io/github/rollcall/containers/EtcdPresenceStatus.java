@@ -2,7 +2,6 @@ package io.github.rollcall.containers;
 
 import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.containers.internal.docker.DockerNetwork;
-import io.github.rollcall.containers.internal.docker.HostPortRange;
 import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.containers.internal.docker.RunningContainer;
 import io.github.rollcall.containers.internal.rules.Discovery;
@@ -11,7 +10,6 @@ import io.github.rollcall.containers.internal.rules.HostLookup;
 import io.github.rollcall.containers.internal.rules.PublicationRules;
 import io.github.rollcall.containers.internal.status.ContainerTable;
 import io.github.rollcall.containers.internal.status.ContainerTargets;
-import io.github.rollcall.containers.internal.status.ReplacementReport;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.membership.internal.AwsMemberSource;
 import io.github.rollcall.membership.internal.MemberSource;
@@ -68,23 +66,6 @@ public final class EtcdPresenceStatus {
         ContainerTable table = new ContainerTable(aws, containers(), options.names);
         out.print(asJson ? table.json() : table.text());
         return table.exitCode();
-    }
-
-    /**
-     * Tells deploy.sh whether the other selected containers can replace the old ones, and prints the reason if they cannot.
-     *
-     * @return 0 if they can, and otherwise a code from 10 to 15, which deploy.sh explains
-     * @throws RollcallException if Docker or the metadata service cannot be read
-     */
-    public int judgeReplacement(PrintStream out, List<String> oldIds) {
-        ReplacementReport report = ReplacementReport.read(aws, containers(), oldIds, this::fixedPorts);
-        out.println(report.reason());
-        return report.exitCode();
-    }
-
-    private Set<Integer> fixedPorts(String id) {
-        return docker.inspect(id, json -> HostPortRange.fixedPorts(json.at("/HostConfig/PortBindings")))
-                .orElse(Set.of());
     }
 
     private List<ContainerTargets> containers() {

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Excludes other deployments of a service, including those of deploy.sh. Java's file locks do not exclude flock(2), so a child
- * process holds the lock. The child exits when its input is closed, which also happens if this process is killed.
+ * Excludes other deployments of a service. Java's exclusive lock needs write access to the file, so a child process holds the
+ * lock with flock(2). The child exits when its input is closed, which also happens if this process is killed.
  */
 @NullMarked
 public final class DeploymentLock implements AutoCloseable {

@@ -20,9 +20,8 @@ record HandoverRule(List<Replica> going, List<Replica> staying, MemberStates aws
     private static final String IF_NOT_IN_SERVICE =
             "if the replica is not registered, check that etcd-presence and lbmanager run,"
                     + " and that this command has the daemon's --instance-id, --host-ip and --network";
-    private static final String IF_STILL_REGISTERED =
-            "check that the running etcd-presence is 0.17.0 or later, and see lbmanager's log:"
-                    + " AWS may be failing, or --min-members, --max-removals or --policy may hold the removal back";
+    private static final String IF_STILL_REGISTERED = "check that etcd-presence is running, and see lbmanager's log:"
+            + " AWS may be failing, or --min-members, --max-removals or --policy may hold the removal back";
 
     /** Returns the members that the rule needs a reading of. */
     static Stream<Announcement> membersToRead(List<Replica> going, List<Replica> staying) {

@@ -26,8 +26,7 @@ public final class ContainerTable {
 
     /** Reads the load balancers. The names are the values of {@code --container}. */
     public ContainerTable(MemberSource aws, List<ContainerTargets> containers, List<String> names) {
-        for (TargetReading target :
-                TargetReading.readAll(aws, containers, one -> one.publication().announcements())) {
+        for (TargetReading target : TargetReading.readAll(aws, containers)) {
             rows.add(new Row(
                     target.container().name(),
                     target.balancer(),

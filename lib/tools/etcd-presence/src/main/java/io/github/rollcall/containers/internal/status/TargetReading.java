@@ -7,27 +7,21 @@ import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.BalancerType;
 import io.github.rollcall.membership.internal.MemberReading;
 import io.github.rollcall.membership.internal.MemberSource;
-import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /** What AWS says about one container in one load balancer. */
 @NullMarked
 record TargetReading(ContainerTargets container, Announcement announcement, MemberReading reading) {
-    /** Reads each load balancer of the selected announcements once. */
-    static List<TargetReading> readAll(
-            MemberSource aws,
-            List<ContainerTargets> containers,
-            Function<ContainerTargets, List<Announcement>> selection) {
+    /** Reads each load balancer of these containers once. */
+    static List<TargetReading> readAll(MemberSource aws, List<ContainerTargets> containers) {
         record Query(ContainerTargets container, Announcement announcement, List<Member> candidates) {}
         Map<BalancerKey, List<Query>> byBalancer = new LinkedHashMap<>();
         for (ContainerTargets container : containers) {
-            for (Announcement announcement : selection.apply(container)) {
+            for (Announcement announcement : container.publication().announcements()) {
                 byBalancer
                         .computeIfAbsent(announcement.member().balancer(), key -> new ArrayList<>())
                         .add(new Query(container, announcement, container.candidates(announcement)));
@@ -58,47 +52,8 @@ record TargetReading(ContainerTargets container, Announcement announcement, Memb
                 .orElse(candidates.get(0));
     }
 
-    /** Looks up a classic load balancer whose health is denied. A policy for target groups allows only that request. */
-    TargetReading withExistenceChecked(MemberSource aws) {
-        BalancerKey key = announcement.member().balancer();
-        try {
-            return key.type() == BalancerType.ELB && isDenied() && !aws.exists(key)
-                    ? new TargetReading(container, announcement, MemberReading.missing())
-                    : this;
-        } catch (RollcallException alsoFailed) {
-            return this;
-        }
-    }
-
-    boolean isDenied() {
-        return reading instanceof MemberReading.Unknown unknown
-                && unknown.failure().exit() == ExitCode.REFUSED;
-    }
-
-    boolean isMissing() {
-        return reading instanceof MemberReading.Unknown unknown && unknown.isMissing();
-    }
-
-    boolean isInstance() {
-        return announcement.member().member().id().startsWith("i-");
-    }
-
-    boolean isRecord() {
+    private boolean isRecord() {
         return announcement.member().balancer().type() == BalancerType.ROUTE53;
-    }
-
-    /** Returns true if the member is the container, and not the whole host. */
-    boolean isOwn() {
-        return container.ownAnnouncements().contains(announcement);
-    }
-
-    /** Returns the load balancer and its response in one phrase. */
-    String summary() {
-        if (reading instanceof MemberReading.Unknown) {
-            return balancer() + ": " + description();
-        }
-        return balancer() + ": " + container.name() + " at " + member() + " is " + health()
-                + (description().isEmpty() ? "" : " (" + description() + ")");
     }
 
     String balancer() {

@@ -1,2 +1,2 @@
-/** Reports what AWS says about containers. {@code ReplacementRule} decides whether a deployment may remove its old replicas. */
+/** Reports what AWS says about containers. */
 package io.github.rollcall.containers.internal.status;
