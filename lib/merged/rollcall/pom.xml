@@ -23,6 +23,7 @@
     <!-- The phase in which the modules' jars are merged. ./jbang packs the jars earlier, and sets this property. -->
     <rollcall.merge>prepare-package</rollcall.merge>
     <rollcall.sources>${project.build.directory}/sources</rollcall.sources>
+    <rollcall.api>${project.build.directory}/api</rollcall.api>
   </properties>
 
   <dependencies>
@@ -135,6 +136,94 @@
                   <outputDirectory>${rollcall.sources}</outputDirectory>
                 </configuration>
               </execution>
+              <!--
+                The library's interface: the types that the manual and its examples show, and the types in their signatures.
+                Only these get Javadoc. LibraryApiTest reads this list, and compares these types with the previous release.
+              -->
+              <execution>
+                <id>api</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>unpack-dependencies</goal>
+                </goals>
+                <configuration>
+                  <classifier>sources</classifier>
+                  <failOnMissingClassifierArtifact>true</failOnMissingClassifierArtifact>
+                  <outputDirectory>${rollcall.api}</outputDirectory>
+                  <includes>
+                    io/github/rollcall/aws/AwsClients.java,
+                    io/github/rollcall/aws/AwsErrors.java,
+                    io/github/rollcall/aws/AwsOptions.java,
+                    io/github/rollcall/aws/ProxyVariables.java,
+                    io/github/rollcall/clustercron/MasterElection.java,
+                    io/github/rollcall/ec2/IdentityOptions.java,
+                    io/github/rollcall/ec2/InstanceIdentity.java,
+                    io/github/rollcall/ec2/InstanceMetadataClient.java,
+                    io/github/rollcall/etcd/EtcdCluster.java,
+                    io/github/rollcall/etcd/EtcdConnection.java,
+                    io/github/rollcall/etcd/EtcdEntry.java,
+                    io/github/rollcall/etcd/EtcdMember.java,
+                    io/github/rollcall/etcd/EtcdMembership.java,
+                    io/github/rollcall/etcd/EtcdOptions.java,
+                    io/github/rollcall/etcd/EtcdState.java,
+                    io/github/rollcall/etcd/EtcdStatus.java,
+                    io/github/rollcall/etcd/EtcdTransaction.java,
+                    io/github/rollcall/etcd/KeyChecksum.java,
+                    io/github/rollcall/etcd/LeaderElection.java,
+                    io/github/rollcall/etcd/Lease.java,
+                    io/github/rollcall/etcd/LeasedKeys.java,
+                    io/github/rollcall/etcd/PrefixWatcher.java,
+                    io/github/rollcall/etcd/WatchGap.java,
+                    io/github/rollcall/lbmanager/ChangePlan.java,
+                    io/github/rollcall/lbmanager/ChangeRules.java,
+                    io/github/rollcall/lbmanager/api/LoadBalancerApi.java,
+                    io/github/rollcall/lbmanager/api/LoadBalancerId.java,
+                    io/github/rollcall/lbmanager/api/MemberSnapshot.java,
+                    io/github/rollcall/lifecycle/HookOptions.java,
+                    io/github/rollcall/lifecycle/LeaveOptions.java,
+                    io/github/rollcall/lifecycle/Lifecycle.java,
+                    io/github/rollcall/lifecycle/Presence.java,
+                    io/github/rollcall/lifecycle/Progress.java,
+                    io/github/rollcall/lifecycle/Reason.java,
+                    io/github/rollcall/loadbalancer/ClassicLoadBalancer.java,
+                    io/github/rollcall/loadbalancer/LoadBalancer.java,
+                    io/github/rollcall/loadbalancer/Member.java,
+                    io/github/rollcall/loadbalancer/MemberHealth.java,
+                    io/github/rollcall/loadbalancer/PortHealth.java,
+                    io/github/rollcall/loadbalancer/TargetGroupClient.java,
+                    io/github/rollcall/membership/BalancerKey.java,
+                    io/github/rollcall/membership/BalancerType.java,
+                    io/github/rollcall/membership/MemberClass.java,
+                    io/github/rollcall/membership/MemberKey.java,
+                    io/github/rollcall/process/ChildProcess.java,
+                    io/github/rollcall/process/Metrics.java,
+                    io/github/rollcall/process/Monitored.java,
+                    io/github/rollcall/process/Monitoring.java,
+                    io/github/rollcall/process/MonitoringOptions.java,
+                    io/github/rollcall/process/Status.java,
+                    io/github/rollcall/script/Difference.java,
+                    io/github/rollcall/script/EtcdBackup.java,
+                    io/github/rollcall/script/EtcdNode.java,
+                    io/github/rollcall/script/JobFailure.java,
+                    io/github/rollcall/script/Master.java,
+                    io/github/rollcall/script/Notice.java,
+                    io/github/rollcall/script/Registration.java,
+                    io/github/rollcall/script/Rollcall.java,
+                    io/github/rollcall/tool/Durations.java,
+                    io/github/rollcall/tool/ExitCode.java,
+                    io/github/rollcall/tool/Log.java,
+                    io/github/rollcall/tool/LogOptions.java,
+                    io/github/rollcall/tool/OptionGroup.java,
+                    io/github/rollcall/tool/OutageLog.java,
+                    io/github/rollcall/tool/RetryPolicies.java,
+                    io/github/rollcall/tool/RollcallException.java,
+                    io/github/rollcall/tool/Shutdown.java,
+                    io/github/rollcall/tool/TextTable.java,
+                    io/github/rollcall/tool/Tool.java,
+                    io/github/rollcall/script/package-info.java
+                  </includes>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
           <plugin>
@@ -158,12 +247,9 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.11.2</version>
             <configuration>
-              <sourcepath>${rollcall.sources}</sourcepath>
+              <sourcepath>${rollcall.api}</sourcepath>
               <notimestamp>true</notimestamp>
               <doclint>all,-missing</doclint>
-              <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
-              <!-- JDK 17 crashes while it writes the "use" pages for the methods of a hidden class. -->
-              <use>false</use>
               <doctitle>Rollcall ${project.version}</doctitle>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
               <!-- src/main/javadoc/overview.html explains the groups. -->
@@ -174,11 +260,7 @@
                 </group>
                 <group>
                   <title>For tools of your own</title>
-                  <packages>io.github.rollcall.aws:io.github.rollcall.ec2:io.github.rollcall.etcd:io.github.rollcall.lifecycle:io.github.rollcall.loadbalancer:io.github.rollcall.membership:io.github.rollcall.process:io.github.rollcall.tool</packages>
-                </group>
-                <group>
-                  <title>Used by Rollcall&#8217;s own scripts</title>
-                  <packages>io.github.rollcall.check:io.github.rollcall.clustercron:io.github.rollcall.containers:io.github.rollcall.elbpresence:io.github.rollcall.etcdcluster*:io.github.rollcall.install:io.github.rollcall.lbmanager*</packages>
+                  <packages>io.github.rollcall.aws:io.github.rollcall.clustercron:io.github.rollcall.ec2:io.github.rollcall.etcd:io.github.rollcall.lbmanager*:io.github.rollcall.lifecycle:io.github.rollcall.loadbalancer:io.github.rollcall.membership:io.github.rollcall.process:io.github.rollcall.tool</packages>
                 </group>
               </groups>
             </configuration>

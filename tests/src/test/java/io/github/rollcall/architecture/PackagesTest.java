@@ -13,7 +13,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.github.rollcall.compatibility.Promise;
+import io.github.rollcall.compatibility.LibraryApi;
 import io.github.rollcall.etcdcluster.backup.Snapshot;
 import io.github.rollcall.harness.Library;
 import io.github.rollcall.lifecycle.Progress;
@@ -167,9 +167,9 @@ class PackagesTest {
                 "etcdcluster");
     }
 
-    /** A signature of the API is frozen, so it must not name a type that can change in any version. */
+    /** A script that calls a method also depends on the types in its signature. */
     @Test
-    void theApiNamesNoInternalType() {
+    void theApiNamesOnlyTypesOfTheApi() {
         List<JavaMember> api = LIBRARY.stream()
                 .filter(PackagesTest::isApi)
                 .flatMap(type -> type.getMembers().stream())
@@ -179,14 +179,14 @@ class PackagesTest {
 
         assertThat(api)
                 .isNotEmpty()
-                .filteredOn(member ->
-                        member.getAllInvolvedRawTypes().stream().anyMatch(type -> Promise.excludes(type.getName())))
+                .filteredOn(member -> member.getAllInvolvedRawTypes().stream()
+                        .anyMatch(type -> type.getName().startsWith(ROOT) && !LibraryApi.has(type.getName())))
                 .isEmpty();
     }
 
     private static boolean isApi(JavaClass type) {
         return type.getModifiers().contains(JavaModifier.PUBLIC)
-                && !Promise.excludes(type.getName())
+                && LibraryApi.has(type.getName())
                 && type.getEnclosingClass().map(PackagesTest::isApi).orElse(true);
     }
 

@@ -16,19 +16,15 @@ import org.junit.jupiter.api.Test;
 @Tag(Tier.SLOW)
 class JavadocTest {
     @Test
-    void theJavadocHasOnlyTheApiInThreeGroups() throws Exception {
+    void theJavadocHasOnlyTheApiInTwoGroups() throws Exception {
         try (FileSystem jar = FileSystems.newFileSystem(BuiltJavadoc.jar());
                 Stream<Path> files = Files.walk(jar.getPath("/io"))) {
             assertThat(files.map(Path::toString))
-                    .contains("/io/github/rollcall/script/Rollcall.html")
-                    .doesNotContain("/io/github/rollcall/etcdcluster/GroupChecks.html")
-                    .noneMatch(name -> name.contains("/internal"));
+                    .filteredOn(name -> name.matches("[a-z0-9/]+[A-Z]\\w+\\.html"))
+                    .map(name -> name.substring(1).replace(".html", "").replace('/', '.'))
+                    .containsExactlyInAnyOrderElementsOf(LibraryApi.TYPES);
             assertThat(Files.readString(jar.getPath("/index.html")))
-                    .contains(
-                            "Rollcall.open()",
-                            "For scripts</button>",
-                            "For tools of your own</button>",
-                            "own scripts</button>")
+                    .contains("Rollcall.open()", "For scripts</button>", "For tools of your own</button>")
                     .as("every package is in a group of pom.xml")
                     .doesNotContain("Other Packages");
             assertThat(Files.readString(jar.getPath("/io/github/rollcall/script/package-summary.html")))

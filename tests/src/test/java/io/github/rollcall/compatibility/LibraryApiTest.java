@@ -12,8 +12,11 @@ import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiCompatibilityChange;
+import japicmp.model.JApiField;
+import japicmp.model.JApiMethod;
 import japicmp.output.OutputFilter;
-import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
@@ -21,6 +24,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -30,8 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the library's public API with that of the newest release, using japicmp. */
+/** Compares the {@link LibraryApi} with that of the previous release, using japicmp. */
 class LibraryApiTest {
+    private static final String ROOT = "io.github.rollcall.";
     private static final List<String> CLASS_PATH =
             List.of(System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
                     .split(":"));
@@ -40,20 +48,19 @@ class LibraryApiTest {
     private Path folder;
 
     @Test
-    void noPublicMemberOfTheLastReleaseIsRemovedOrChanged() throws Exception {
-        Path release = PreviousRelease.export(folder.resolve("release"));
-        Path before = compiled("before", Library.sources(release));
-
-        assertThat(incompatibilities(before, library())).isEmpty();
+    void onlyTheListedBreaksRemoveOrChangeAMember() throws Exception {
+        assertThat(incompatibilities(LibraryApi::has, PreviousRelease.library(), library()))
+                .map(name -> name.replace(ROOT, ""))
+                .containsExactlyInAnyOrderElementsOf(Breaks.ofLibrary());
     }
 
     @Test
-    void theScriptsOfTheLastReleaseCompileWithThisLibrary() throws IOException {
+    void theExamplesOfThePreviousReleaseCompileWithThisLibrary() throws IOException {
         Path release = PreviousRelease.export(folder.resolve("release"));
-        List<Path> scripts = new ArrayList<>(sources(release.resolve("scripts")));
+        List<Path> scripts = new ArrayList<>(sources(release.resolve("examples/library")));
         scripts.addAll(sources(release.resolve("examples/operator")));
 
-        assertThat(scripts).hasSizeGreaterThanOrEqualTo(11);
+        assertThat(scripts).hasSizeGreaterThanOrEqualTo(7);
         assertThatCode(() -> InProcess.compile(scripts, folder.resolve("classes")))
                 .doesNotThrowAnyException();
     }
@@ -68,8 +75,10 @@ class LibraryApiTest {
                 "interface Api { int size(); }"
             })
     void anIncompatibleChangeIsReported(String changed) throws IOException {
-        assertThat(incompatibilities(api("before", "public interface Api { int size(); }"), api("after", changed)))
-                .contains("Api");
+        assertThat(incompatibilities(
+                        type -> true, api("before", "public interface Api { int size(); }"), api("after", changed)))
+                .isNotEmpty()
+                .allMatch(name -> name.startsWith("Api"));
     }
 
     @Test
@@ -78,31 +87,39 @@ class LibraryApiTest {
         Path hidden = api("hidden", "public interface Api {} interface Hidden { record Part() {} }");
         Path visible = api("visible", "public interface Api { record Part() {} }");
 
-        assertThat(incompatibilities(hidden, after)).isEmpty();
-        assertThat(incompatibilities(visible, after)).contains("Api$Part");
+        assertThat(incompatibilities(type -> true, hidden, after)).isEmpty();
+        assertThat(incompatibilities(type -> true, visible, after)).contains("Api$Part");
     }
 
     @Test
-    void aChangeInAnInternalPackageIsNotReported() throws IOException {
-        String internal = "package tool.internal.run; public interface Api ";
-
-        assertThat(incompatibilities(api("before", internal + "{ int size(); }"), api("after", internal + "{}")))
-                .isEmpty();
-    }
-
-    @Test
-    void scriptsAndExamplesUseNoInternalPackage() throws IOException {
-        List<Path> files = new ArrayList<>();
-        for (String name : List.of("scripts", "examples", "docs")) {
-            try (Stream<Path> all = Files.walk(ToolRunner.root().resolve(name))) {
-                all.filter(file -> file.toString().matches(".*\\.(java|jsh|md)"))
-                        .forEach(files::add);
+    void everyTypeThatTheManualOrAnExampleShowsIsListed() throws IOException {
+        StringBuilder shown = new StringBuilder();
+        for (String page : List.of("README.md", "docs/library.md", "docs/library-reference.md")) {
+            Pattern.compile("(?ms)^```java.*?^```|`[A-Z][\\w.]+`")
+                    .matcher(Files.readString(ToolRunner.root().resolve(page)))
+                    .results()
+                    .forEach(code -> shown.append(code.group()));
+        }
+        for (String examples : List.of("examples/library", "examples/operator")) {
+            for (Path file : sources(ToolRunner.root().resolve(examples))) {
+                Files.readAllLines(file).stream()
+                        .filter(line -> line.startsWith("import "))
+                        .forEach(shown::append);
             }
         }
+        Set<String> words = Set.copyOf(List.of(shown.toString().split("\\W+", -1)));
 
-        assertThat(files).isNotEmpty().allSatisfy(file -> assertThat(file)
-                .content()
-                .doesNotContainPattern("io\\.github\\.rollcall\\.[\\w.]*internal\\."));
+        List<String> types = Library.sources().stream()
+                .map(file -> file.toString()
+                        .replaceAll(".*/src/main/java/|\\.java$", "")
+                        .replace('/', '.'))
+                .toList();
+
+        assertThat(types).containsAll(LibraryApi.TYPES);
+        assertThat(types)
+                .filteredOn(type -> words.contains(type.substring(type.lastIndexOf('.') + 1)))
+                .isNotEmpty()
+                .isSubsetOf(LibraryApi.TYPES);
     }
 
     private Path api(String name, String source) throws IOException {
@@ -110,8 +127,8 @@ class LibraryApiTest {
         return compiled(name, List.of(Files.writeString(file, source)));
     }
 
-    /** Returns japicmp's report of the source and binary incompatibilities, or an empty string if there are none. */
-    private static String incompatibilities(Path before, Path... after) {
+    /** Returns each member with a source or binary incompatibility as {@code TYPE#NAME}, and each such type by its name. */
+    private static Set<String> incompatibilities(Predicate<String> isApi, Path before, Path... after) {
         JarArchiveComparatorOptions comparison = new JarArchiveComparatorOptions();
         comparison.setAccessModifier(AccessModifier.PROTECTED);
         comparison.getClassPathEntries().addAll(CLASS_PATH);
@@ -122,7 +139,7 @@ class LibraryApiTest {
                                 .map(jar -> new JApiCmpArchive(jar.toFile(), "after"))
                                 .toList()));
         assertThat(classes).as("compared classes").isNotEmpty();
-        classes.removeIf(type -> Promise.excludes(type.getFullyQualifiedName()));
+        classes.removeIf(type -> !isApi.test(type.getFullyQualifiedName()));
         Set<String> wasPublic = classes.stream()
                 .filter(type -> type.getOldClass()
                         .filter(old -> Modifier.isPublic(old.getModifiers()))
@@ -136,8 +153,34 @@ class LibraryApiTest {
         // Without this filter, a change of a private member's generic type would count.
         report.setAccessModifier(AccessModifier.PROTECTED);
         new OutputFilter(report).filter(classes);
-        classes.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
-        return classes.isEmpty() ? "" : new StdoutOutputGenerator(report, classes).generate();
+        Set<String> broken = new TreeSet<>();
+        for (JApiClass type : classes) {
+            String name = type.getFullyQualifiedName();
+            List<String> members = Stream.of(
+                            broken(type.getConstructors(), constructor -> "new"),
+                            broken(type.getMethods(), JApiMethod::getName),
+                            broken(type.getFields(), JApiField::getName))
+                    .flatMap(names -> names)
+                    .toList();
+            members.forEach(member -> broken.add(name + "#" + member));
+            boolean isTypeBroken = type.getCompatibilityChanges().stream().anyMatch(LibraryApiTest::isBroken);
+            if (isTypeBroken || (members.isEmpty() && isBroken(type))) {
+                broken.add(name);
+            }
+        }
+        return broken;
+    }
+
+    private static <T extends JApiCompatibility> Stream<String> broken(List<T> members, Function<T, String> name) {
+        return members.stream().filter(LibraryApiTest::isBroken).map(name);
+    }
+
+    private static boolean isBroken(JApiCompatibility part) {
+        return !part.isBinaryCompatible() || !part.isSourceCompatible();
+    }
+
+    private static boolean isBroken(JApiCompatibilityChange change) {
+        return !change.isBinaryCompatible() || !change.isSourceCompatible();
     }
 
     /** Returns the names of the types in which a nested type is declared. */

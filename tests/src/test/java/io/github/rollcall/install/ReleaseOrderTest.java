@@ -146,7 +146,8 @@ class ReleaseOrderTest {
         assertThat(catalog.resolve("scripts/ElbPresence.java"))
                 .hasContent("//DEPS io.github.rollcall:rollcall:" + version);
         assertThat(catalog.resolve("SHA256SUMS"))
-                .hasContent(GitScene.sh(catalog, "find maven scripts -type f | LC_ALL=C sort | xargs sha256sum"));
+                .hasContent(
+                        GitScene.sh(catalog, "find maven releases scripts -type f | LC_ALL=C sort | xargs sha256sum"));
         return catalog;
     }
 }

@@ -70,9 +70,8 @@ class ShellCommandTest {
         Run run = ToolRunner.tool(script.toString()).run();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(78);
-        assertThat(run.err())
-                .contains("requires Rollcall 0.0.1", "//DEPS lines to " + ToolRunner.version())
-                .hasLineCount(1);
+        assertThat(run.errWithBuilding())
+                .contains("requires Rollcall 0.0.1", "//DEPS lines to " + ToolRunner.version());
     }
 
     @Test

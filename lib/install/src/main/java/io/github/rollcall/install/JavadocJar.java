@@ -72,7 +72,7 @@ record JavadocJar(Path repository, String version) {
                 "-f",
                 module + "/pom.xml",
                 "-Prelease",
-                "dependency:unpack-dependencies@sources",
+                "dependency:unpack-dependencies@api",
                 "javadoc:jar"));
         maven.environment().merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (theirs, ours) -> ours + " " + theirs);
         maven.environment().putIfAbsent("JAVA_HOME", JavaCommand.OWN_HOME.toString());
