@@ -20,7 +20,6 @@ import io.github.rollcall.clustercron.internal.run.ScaleInProtection;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.clustercron.internal.run.SlotLength;
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -67,24 +66,6 @@ public final class ClusterCronService {
     private final RunListener listener;
     private final Log log = Log.of("clustercron");
     private Optional<ScaleInProtection> protection = Optional.empty();
-
-    /**
-     * Creates the service for a job that starts now.
-     *
-     * @param health returns the health of the members, from AWS or from a {@link HealthCache}
-     * @param etcd is called only if the job uses etcd and this node may run it
-     * @throws RollcallException with {@link ExitCode#USAGE} if the options are invalid
-     * @deprecated Use {@link #ClusterCronService(CronOptions, Supplier, Supplier, JobStorage, Shutdown)}.
-     */
-    @Deprecated(since = "0.11.0")
-    public ClusterCronService(
-            CronOptions options,
-            Supplier<InstanceIdentity> identity,
-            Supplier<List<MemberHealth>> health,
-            Supplier<EtcdConnection> etcd,
-            Shutdown shutdown) {
-        this(options, identity, health, JobStorage.inEtcd(etcd), shutdown);
-    }
 
     /**
      * Creates the service for a job that starts now, with the store that {@link StoreOptions} has selected.

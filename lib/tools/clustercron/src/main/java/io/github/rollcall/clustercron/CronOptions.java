@@ -6,7 +6,6 @@ import io.github.rollcall.clustercron.internal.election.FleetReader;
 import io.github.rollcall.clustercron.internal.jobs.Expectation;
 import io.github.rollcall.clustercron.internal.run.SlotLength;
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.OptionGroup;
@@ -190,17 +189,6 @@ public final class CronOptions extends OptionGroup {
     Integer stopExitCode;
 
     private @Nullable FleetReader reader;
-
-    /**
-     * Reads the health of the members from AWS. For {@code asg self}, the metadata service identifies this instance.
-     *
-     * @throws RollcallException if the request fails
-     * @deprecated Use {@link #health(AwsClients, Supplier)}.
-     */
-    @Deprecated(since = "0.11.0")
-    public List<MemberHealth> health(AwsClients aws) {
-        return health(aws, () -> new InstanceMetadataClient(environment()).identity());
-    }
 
     /**
      * Reads the health of the members from AWS.

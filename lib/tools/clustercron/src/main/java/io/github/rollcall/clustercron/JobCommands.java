@@ -7,8 +7,6 @@ import io.github.rollcall.clustercron.internal.jobs.JobReport;
 import io.github.rollcall.clustercron.internal.jobs.JobStore;
 import io.github.rollcall.clustercron.internal.jobs.RunRecord;
 import io.github.rollcall.clustercron.internal.jobs.StoredJson;
-import io.github.rollcall.clustercron.internal.stores.EtcdJobStore;
-import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
@@ -21,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -56,22 +53,9 @@ public final class JobCommands {
     private record Pause(Instant since, String user) {}
 
     private final JobStore store;
-    private final UnaryOperator<RollcallException> explanation;
+    private final JobStorage storage;
     private final PrintStream out;
     private final Log log = Log.of("clustercron");
-
-    /**
-     * Creates the commands for the jobs in etcd.
-     *
-     * @param out receives the results
-     * @deprecated Use {@link #JobCommands(JobStorage, PrintStream)}.
-     */
-    @Deprecated(since = "0.11.0")
-    public JobCommands(EtcdConnection etcd, PrintStream out) {
-        this.store = new EtcdJobStore(etcd);
-        this.explanation = UnaryOperator.identity();
-        this.out = out;
-    }
 
     /**
      * Creates the commands for the jobs in the selected store. The caller closes the store.
@@ -80,7 +64,7 @@ public final class JobCommands {
      */
     public JobCommands(JobStorage storage, PrintStream out) {
         this.store = storage.open();
-        this.explanation = storage::explained;
+        this.storage = storage;
         this.out = out;
     }
 
@@ -192,7 +176,7 @@ public final class JobCommands {
         try {
             return JobStore.retry(Duration.ofSeconds(3), Shutdown.byCode()).get(request);
         } catch (RollcallException e) {
-            throw explanation.apply(e);
+            throw storage.explained(e);
         }
     }
 

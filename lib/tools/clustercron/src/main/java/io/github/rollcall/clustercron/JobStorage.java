@@ -44,13 +44,6 @@ public final class JobStorage implements AutoCloseable {
         this.aws = aws;
     }
 
-    static JobStorage inEtcd(Supplier<EtcdConnection> connector) {
-        return new JobStorage(Source.VARIABLE, "etcd", new S3Options(), connector, () -> {
-            throw new RollcallException(
-                    ExitCode.CONFIG, "the script provides no AWS clients; use the constructor that takes a JobStorage");
-        });
-    }
-
     /** Rejects options that do not fit this store. Every node does this, although only the master opens the store. */
     void checkUseBy(CronOptions job) {
         if (job.usesStore()) {
