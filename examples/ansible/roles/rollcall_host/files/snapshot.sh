@@ -1,6 +1,6 @@
 #!/bin/sh
 # Usage: snapshot.sh save|restore FOLDER
-# Saves or restores Rollcall's commands, units and settings with their modification times, so that a restore causes no restart.
+# Saves or restores Rollcall's commands, units, scripts and settings with their modification times, so that a restore causes no restart.
 # It covers all units, because the installer also replaces the units that a play does not list.
 set -eu
 folder=$2
@@ -8,7 +8,8 @@ cd /
 
 list_files() {
   for name in clustercron elb-presence etcd-aws-cluster etcd-in-group etcd-leave etcd-presence etcd-watch lbmanager server-with-presence; do
-    for file in usr/local/bin/"$name" etc/systemd/system/"$name"*.service etc/systemd/system/"$name"@.timer etc/default/"$name"*; do
+    for file in usr/local/bin/"$name" etc/systemd/system/"$name"*.service etc/systemd/system/"$name"@.timer etc/default/"$name"* \
+      usr/local/libexec/rollcall/"$name"/*; do
       if [ -f "$file" ] || [ -L "$file" ]; then printf '%s\n' "$file"; fi
     done
   done

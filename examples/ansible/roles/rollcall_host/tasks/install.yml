@@ -1,9 +1,11 @@
 ---
 # The installer rewrites unchanged files, which would cause restarts. It therefore runs only for these tools.
-- name: Find the tools that have another version or lack a unit
+- name: Find the tools that have another version, or lack a unit or a script
   ansible.builtin.shell: >-
     [ /usr/local/bin/{{ rollcall_host_tool }} -ef /opt/{{ rollcall_host_tool }}-{{ rollcall_host_version }}/bin/{{ rollcall_host_tool }} ]
     {% if item in rollcall_host_names %}&& [ -e /etc/systemd/system/{{ item | regex_replace('(@).*|[.]service$', '\1') }}.service ]{% endif %}
+    && (for script in /opt/{{ rollcall_host_tool }}-{{ rollcall_host_version }}/libexec/*; do [ ! -f "$script" ]
+    || [ -x "/usr/local/libexec/rollcall/{{ rollcall_host_tool }}/${script##*/}" ] || exit; done)
     || echo {{ rollcall_host_tool }}
   loop: "{{ rollcall_host_names + rollcall_host_tools }}"
   register: rollcall_host_missing

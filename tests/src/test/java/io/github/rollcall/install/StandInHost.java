@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs the shell commands of a unit against stand-ins for systemd's programs, {@code sleep} and {@code kill}.
+ * Runs the scripts of a unit against stand-ins for systemd's programs, {@code sleep} and {@code kill}.
  * Only a script's {@code PATH} and its paths below {@code /run} and {@code /proc} are changed, so it needs no root.
  *
  * <p>A scene lists properties, such as {@code app SubState=failed, app Job=}. The word {@code then} begins the next second.
@@ -107,7 +107,7 @@ record StandInHost(Path folder, UnitFile file, String own, String followed) {
             """;
 
     /** A function replaces the shell's own command, so that no real process gets the signal. */
-    private static final String KILL = "kill() { echo \"$*\" >> signals; }; ";
+    private static final String KILL = "kill() { echo \"$*\" >> signals; }\n";
 
     /** Prepares a scene and one further second, in which nothing changes. The tool has the process ID 42 and this command line. */
     void prepare(String commandLine, String scene) throws IOException {
@@ -122,57 +122,61 @@ record StandInHost(Path folder, UnitFile file, String own, String followed) {
         Programs.write(folder.resolve("bin/systemd-run"), SYSTEMD_RUN);
         Programs.write(folder.resolve("bin/systemd-analyze"), SYSTEMD_ANALYZE);
         Programs.write(folder.resolve("bin/sleep"), SLEEP);
-        for (String script : scripts("ExecStop")) {
-            addStopCommand(script);
+        for (String tool : List.of("elb-presence", "lbmanager")) {
+            for (Map.Entry<Path, String> script : UnitFile.scriptsOf(tool).entrySet()) {
+                Programs.write(
+                        folder.resolve("libexec").resolve(script.getKey().getFileName()), adapted(script.getValue()));
+            }
         }
+        addStopCommand("/libexec/" + String.join(" ", lastScript("ExecStop")));
     }
 
     /** Adds a command to the property {@code ExecStop}, in the format of {@code systemctl show}. */
-    void addStopCommand(String script) throws IOException {
+    void addStopCommand(String command) throws IOException {
         String property = "units/" + own + "/ExecStop";
         List<String> commands = new ArrayList<>(lines(property));
-        commands.add("{ path=/bin/sh ; argv[]=/bin/sh -c " + script + " ; ignore_errors=yes ; pid=0 ; status=0/0 }");
+        commands.add("{ path=" + command.split(" ", 2)[0] + " ; argv[]=" + command
+                + " ; ignore_errors=yes ; pid=0 ; status=0/0 }");
         write(property, String.join("\n", commands) + "\n");
     }
 
-    /** Returns the scripts of a setting, adapted to this host. */
-    List<String> scripts(String setting) {
-        return file.scripts(setting).stream().map(this::adapted).toList();
+    /** Returns the name and the arguments of the last script that a setting calls. */
+    List<String> lastScript(String setting) {
+        return file.lastScript(setting).stream()
+                .map(word -> word.replace("%i", "nginx").replace("%n", own))
+                .toList();
     }
 
-    String lastScript(String setting) {
-        List<String> scripts = scripts(setting);
-        return scripts.get(scripts.size() - 1);
-    }
-
-    private String adapted(String script) {
+    private static String adapted(String script) {
         assertThat(script)
                 .as("the script cannot reach this machine's systemd")
                 .doesNotContain("/systemctl", "/systemd-", "/kill");
-        return KILL
-                + script.replace("PATH=", "PATH=$PWD/bin:")
-                        .replace("\"/run/", "\"run/")
-                        .replace("\"/proc/", "\"proc/")
-                        .replace("%i", "nginx")
-                        .replace("%n", own);
+        return script.replace("#!/bin/sh\n", "#!/bin/sh\n" + KILL)
+                .replace("PATH=", "PATH=$PWD/bin:")
+                .replace("\"/run/", "\"run/")
+                .replace("\"/proc/", "\"proc/");
     }
 
     /** Runs a script and its background jobs with the variables of the unit. It must succeed. */
-    Run run(String script, String... arguments) throws IOException {
-        assertThat(script)
+    Run run(List<String> command) throws IOException {
+        Path script = folder.resolve("libexec").resolve(command.get(0));
+        assertThat(Files.readString(script).replaceAll("(?m)^(#.*)?\n", ""))
                 .as("root must not use the PATH of the unit's file")
-                .startsWith(KILL + "PATH=$PWD/bin:/usr/bin:/bin;");
-        return succeed(ToolRunner.command("/bin/sh", "-c", script.endsWith("&") ? script + " wait" : script, "sh")
-                .args(arguments)
+                .startsWith(KILL + "PATH=$PWD/bin:/usr/bin:/bin");
+        return succeed(ToolRunner.command("/bin/sh", "-c", ". \"$0\" && wait", script.toString())
+                .args(command.stream().skip(1).toArray(String[]::new))
                 .env("MAINPID", "42")
                 .env("INVOCATION_ID", "a1")
                 .env("STATE_DIRECTORY", "state/first:state/second"));
     }
 
-    /** Runs the script that {@code systemd-run} has received, with only the variables that it has passed on. It must succeed. */
+    /** Runs the command that {@code systemd-run} has received, with only the variables that it has passed on. It must succeed. */
     void runTemporaryUnit() throws IOException {
         List<String> words = lines("temporary");
-        ToolRunner shell = ToolRunner.command("/bin/sh", "-c", UnitFile.expand(words.get(words.size() - 1), Map.of()));
+        ToolRunner shell = ToolRunner.command(words.stream()
+                .dropWhile(word -> !word.startsWith("/"))
+                .map(word -> UnitFile.expand(word, Map.of()))
+                .toArray(String[]::new));
         if (words.contains("--setenv")) {
             String[] variable = words.get(words.indexOf("--setenv") + 1).split("=", 2);
             shell = shell.env(variable[0], variable[1]);

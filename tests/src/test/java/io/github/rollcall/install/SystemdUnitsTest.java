@@ -27,7 +27,7 @@ class SystemdUnitsTest {
     }
 
     private void install(String tool, String bin) throws IOException {
-        SystemdUnits.write(tool, folder, Path.of(bin));
+        SystemdUnits.write(tool, folder, Path.of(bin), UnitScripts.LOCAL);
     }
 
     @Test
@@ -47,7 +47,7 @@ class SystemdUnitsTest {
     void everyUnitAmongTheExamplesIsInstalledWithATool() throws IOException {
         Path units = folder.resolve("units");
         for (String tool : List.of("elb-presence", "etcd-presence", "lbmanager", "etcd-aws-cluster", "clustercron")) {
-            SystemdUnits.write(tool, units, SystemdUnits.BIN);
+            SystemdUnits.write(tool, units, SystemdUnits.BIN, UnitScripts.LOCAL);
         }
 
         assertThat(units.toFile().list())

@@ -3,6 +3,7 @@ package io.github.rollcall.install;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Expands a unit's {@code ExecStart=} and {@code Environment=} as systemd does, for the syntax that the shipped units use. */
 public record UnitFile(String text) {
@@ -21,6 +23,15 @@ public record UnitFile(String text) {
         return new UnitFile(Files.readString(ToolRunner.root().resolve("examples/systemd/" + name)));
     }
 
+    /** Returns the text of each script that a tool's units call, by its installed path. */
+    public static Map<Path, String> scriptsOf(String tool) throws IOException {
+        Map<Path, String> scripts = new TreeMap<>();
+        for (String name : UnitScripts.of(tool)) {
+            scripts.put(UnitScripts.LOCAL.resolve(tool).resolve(name), Folders.resource("unit-scripts/" + name));
+        }
+        return scripts;
+    }
+
     /** Returns the drop-in that {@code server-with-presence} needs for {@code --take-turns}. */
     public static UnitFile serverTakeTurns() throws IOException {
         return new UnitFile(Files.readString(ToolRunner.root().resolve("examples/drop-ins/server-take-turns.conf")));
@@ -28,26 +39,26 @@ public record UnitFile(String text) {
 
     /** Returns the words of all lines with this setting. */
     List<String> words(String setting) {
+        return lines(setting).flatMap(List::stream).toList();
+    }
+
+    /** Returns the name and the arguments of the last script that a setting calls. The specifiers remain. */
+    List<String> lastScript(String setting) {
+        return lines(setting)
+                .map(words -> words.stream()
+                        .dropWhile(word -> !word.endsWith(".sh"))
+                        .map(word -> word.replaceFirst(".*/", ""))
+                        .toList())
+                .filter(words -> !words.isEmpty())
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
+    }
+
+    private Stream<List<String>> lines(String setting) {
         return text.replace("\\\n", " ")
                 .lines()
                 .filter(line -> line.startsWith(setting + "="))
-                .flatMap(line -> split(line.substring(setting.length() + 1)).stream())
-                .toList();
-    }
-
-    /**
-     * Returns the scripts in the lines of a setting as the shell receives them, except that the specifiers remain.
-     *
-     * @param setting is a regular expression
-     */
-    List<String> scripts(String setting) {
-        return text.replace("\\\n", " ")
-                .lines()
-                .filter(line -> line.matches(setting + "=.*"))
-                .flatMap(line -> WORD.matcher(line).results())
-                .filter(word -> word.group(1) != null)
-                .map(word -> expand(word.group(1).replace("%%", "%").replace("\\\\", "\\"), Map.of()))
-                .toList();
+                .map(line -> split(line.substring(setting.length() + 1)));
     }
 
     /** Returns the unit's variables, overridden by those of its file in {@code /etc/default}. */

@@ -52,12 +52,11 @@ record WatchedHost(StandInHost host) {
         host.prepare(
                 "elb-presence --take-turns",
                 HELD_BACKEND + ", own InvocationID=a1, own SubState=start, own MainPID=42," + scene);
-        host.addStopCommand("echo the command of a drop-in >> unexpected;");
+        host.addStopCommand("/bin/true");
         for (String file : files) {
             host.write(file, "");
         }
-        List<String> scripts = host.scripts("ExecStartPre");
-        host.run(scripts.get(0), scripts.get(1));
+        host.run(host.lastScript("ExecStartPre"));
         if (!host.lines("temporary").isEmpty()) {
             host.runTemporaryUnit();
         }

@@ -106,7 +106,8 @@ public final class Bundle {
         } else {
             fillAt(Path.of(parent, name).toAbsolutePath().normalize(), root, tool, built);
         }
-        SystemdUnits.write(tool, root.resolve("lib/systemd/system"), SystemdUnits.BIN);
+        SystemdUnits.write(tool, root.resolve("lib/systemd/system"), SystemdUnits.BIN, UnitScripts.LOCAL);
+        UnitScripts.write(tool, root.resolve("libexec"));
         NeedrestartExclusion.write(tool, root.resolve("lib/systemd/system"));
         LegalFiles.write(root, tool, built.jars());
         if (tool.equals("etcd-presence")) {

@@ -31,6 +31,7 @@ record DebianPackage(String tool, PackageContact contact) {
         // Links, so that the age of the jars stays, for which the class archive is.
         Program.run(List.of("cp", "-al", root.toString(), home.toString()));
         Folders.delete(home.resolve("lib/systemd"));
+        Folders.delete(home.resolve("libexec"));
         Folders.delete(home.resolve("etc"));
         for (String file : ToolFolder.links(tool)) {
             Path folder = Folders.make(usr.resolve(file).getParent());
@@ -59,7 +60,8 @@ record DebianPackage(String tool, PackageContact contact) {
         }
         String units = String.join(" ", SystemdUnits.of(tool));
         if (!units.isEmpty()) {
-            SystemdUnits.write(tool, usr.resolve("lib/systemd/system"), Path.of("/usr/bin"));
+            SystemdUnits.write(tool, usr.resolve("lib/systemd/system"), Path.of("/usr/bin"), UnitScripts.PACKAGED);
+            UnitScripts.write(tool, Path.of(tree.toString(), UnitScripts.PACKAGED.toString(), tool));
             Folders.write(
                     control.resolve("prerm"), Folders.resource("debian/prerm").replace("UNITS", units));
             Folders.write(control.resolve("postinst"), Folders.resource("debian/reload"));

@@ -110,7 +110,20 @@ public final class Installer {
             deleteVersions(tool, obsoleteLib.get());
         }
         if (systemd != null) {
-            SystemdUnits.write(tool, Folders.make(systemd), bin);
+            // The scripts come first, because a unit does not start without them.
+            Path scripts = UnitScripts.folderFor(tool, systemd);
+            UnitScripts.write(tool, scripts);
+            SystemdUnits.write(tool, Folders.make(systemd), bin, UnitScripts.LOCAL);
+            Path expected = UnitScripts.LOCAL.resolve(tool);
+            if (!UnitScripts.of(tool).isEmpty() && !isSame(scripts, expected)) {
+                Log.of(tool)
+                        .warn(
+                                "the units start only after root has copied their scripts",
+                                "from",
+                                scripts,
+                                "to",
+                                expected);
+            }
             if (!NeedrestartExclusion.write(tool, systemd)) {
                 Log.of(tool).info("no needrestart exclusion was written, because --unit-dir is not a system folder");
             }
@@ -143,6 +156,7 @@ public final class Installer {
             for (String unit : SystemdUnits.of(tool)) {
                 Files.deleteIfExists(systemd.resolve(unit));
             }
+            UnitScripts.remove(UnitScripts.folderFor(tool, systemd));
             NeedrestartExclusion.remove(tool, systemd);
         }
         Log.of(tool).info(removed ? "removed" : "is not installed", "command", bin.resolve(tool));

@@ -3,7 +3,6 @@ package io.github.rollcall.install;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,10 +14,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class NeedrestartExclusion {
-    /** The folders from which systemd loads units, relative to the root of a system. Longer paths come first. */
-    private static final List<String> UNIT_FOLDERS = List.of(
-            "usr/local/lib/systemd/system", "usr/lib/systemd/system", "etc/systemd/system", "lib/systemd/system");
-
     private NeedrestartExclusion() {}
 
     /** Returns the file's content. */
@@ -49,13 +44,7 @@ final class NeedrestartExclusion {
 
     /** The name differs from the name in the Debian package, because dpkg owns that file. */
     private static Optional<Path> file(String tool, Path unitFolder) {
-        Path folder = unitFolder.toAbsolutePath().normalize();
-        return UNIT_FOLDERS.stream()
-                .map(Path::of)
-                .filter(folder::endsWith)
-                .findFirst()
-                .map(known -> folder.resolve("../".repeat(known.getNameCount()))
-                        .resolve("etc/needrestart/conf.d/rollcall-" + tool + "-local.conf")
-                        .normalize());
+        return SystemdUnits.rootOf(unitFolder)
+                .map(root -> root.resolve("etc/needrestart/conf.d/rollcall-" + tool + "-local.conf"));
     }
 }

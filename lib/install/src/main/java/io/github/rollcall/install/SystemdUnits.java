@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -26,7 +27,21 @@ final class SystemdUnits {
     private static final String NOTE =
             "# The next installation replaces this file. Use 'systemctl edit' to change the unit.\n";
 
+    /** The folders from which systemd loads units, relative to the root of a system. Longer paths come first. */
+    private static final List<String> UNIT_FOLDERS = List.of(
+            "usr/local/lib/systemd/system", "usr/lib/systemd/system", "etc/systemd/system", "lib/systemd/system");
+
     private SystemdUnits() {}
+
+    /** Returns the root of the system or the bundle that a folder of units belongs to, if systemd loads units from such a folder. */
+    static Optional<Path> rootOf(Path unitFolder) {
+        Path folder = unitFolder.toAbsolutePath().normalize();
+        return UNIT_FOLDERS.stream()
+                .map(Path::of)
+                .filter(folder::endsWith)
+                .findFirst()
+                .map(known -> folder.resolve("../".repeat(known.getNameCount())).normalize());
+    }
 
     /** Returns the file names of a tool's units. */
     static List<String> of(String tool) {
@@ -51,14 +66,16 @@ final class SystemdUnits {
      * Writes a tool's units so that every user can read them.
      *
      * @param bin the folder of the command that the units start
+     * @param scripts {@link UnitScripts#LOCAL} or {@link UnitScripts#PACKAGED}
      */
-    static void write(String tool, Path folder, Path bin) throws IOException {
+    static void write(String tool, Path folder, Path bin, Path scripts) throws IOException {
         // In a template, the command is either the program of an Exec line or a word in a single-quoted shell script.
         Pattern uses =
                 Pattern.compile("(=[-+!:]*)?" + Pattern.quote(BIN.resolve(tool).toString()));
         String command = bin.resolve(tool).toString();
         for (String name : of(tool)) {
-            String unit = uses.matcher(Folders.resource("systemd/" + name))
+            String template = Folders.resource("systemd/" + name).replace(UnitScripts.LOCAL + "/", scripts + "/");
+            String unit = uses.matcher(template)
                     .replaceAll(use -> Matcher.quoteReplacement(
                             use.group(1) != null ? use.group(1) + asProgram(command) : inShellScript(command)));
             Folders.write(folder.resolve(name), NOTE + unit);

@@ -16,7 +16,7 @@ patience=${ROLLCALL_RETRY_SECONDS:-300}
 usage() {
   cat <<END
 Usage: sh install.sh [OPTION]... [TOOL]...
-Installs each TOOL in /opt, with its command, manual page, bash completion, systemd units and exclusion from needrestart.
+Installs each TOOL in /opt, with its command, manual page, bash completion, systemd units, their scripts and an exclusion from needrestart.
 
   --package NAME  Also install a system package. The names cron, docker, etcd and jdk work on every supported system.
   --start UNIT    Enable and start a unit. A unit that is already running is restarted, unless its settings are invalid.
@@ -93,6 +93,10 @@ install_tool() {
   rm -rf "$staging"
   mkdir -p "${link%/*}"
   ln -sf "$home/bin/$1" "$link"
+  # The scripts come first, because a unit does not start without them.
+  for file in "$home"/libexec/*; do
+    [ ! -f "$file" ] || place "$file" "/usr/local/libexec/rollcall/$1/${file##*/}"
+  done
   for file in "$home"/lib/systemd/system/*; do
     unit=/etc/systemd/system/${file##*/}
     if [ "$(readlink "$unit")" = /dev/null ]; then

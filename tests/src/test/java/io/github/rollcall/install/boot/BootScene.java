@@ -9,6 +9,7 @@ import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.install.Publisher;
+import io.github.rollcall.install.UnitFile;
 import io.github.rollcall.tests.Packed;
 import java.io.IOException;
 import java.net.URI;
@@ -119,8 +120,18 @@ abstract class BootScene {
         guest.bind(jars, "/opt/jars").bind(ToolRunner.NEWEST_JDK, "/opt/jdk");
     }
 
-    /** Gives a guest the shipped units. */
+    /** Gives a guest the scripts that the shipped units call. */
+    static void provideScripts(Guest guest) throws IOException {
+        for (String tool : List.of("elb-presence", "etcd-presence", "lbmanager")) {
+            for (Map.Entry<Path, String> script : UnitFile.scriptsOf(tool).entrySet()) {
+                guest.program(script.getKey().toString(), script.getValue());
+            }
+        }
+    }
+
+    /** Gives a guest the shipped units and their scripts. */
     static void provideUnits(Guest guest) throws IOException {
+        provideScripts(guest);
         try (DirectoryStream<Path> units =
                 Files.newDirectoryStream(ToolRunner.root().resolve("examples/systemd"))) {
             for (Path unit : units) {

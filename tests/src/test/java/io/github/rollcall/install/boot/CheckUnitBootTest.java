@@ -242,6 +242,7 @@ class CheckUnitBootTest extends BootScene {
     /** Installs the example units, and commands that start the tools from this build. */
     private void install() throws IOException {
         provideCommands(guest, TOOLS);
+        provideScripts(guest);
         guest.bind(Servers.unpacked("etcd-server"), "/opt/etcd").link("/usr/bin/etcd", "/opt/etcd/usr/bin/etcd");
         try (Stream<Path> files = Files.list(ToolRunner.root().resolve("examples/systemd"))) {
             for (Path file : files.toList()) {

@@ -280,7 +280,7 @@ class HostRoleBootTest extends HostRoleScene {
         host.sh("apt-get update; apt-get install -y nginx docker.io");
 
         invalidUnitsAreRefused();
-        aMissingUnitIsInstalledAgain(host);
+        aMissingUnitOrScriptIsInstalledAgain(host);
         containersKeepTheirKeysDuringAnUpgrade(host, etcd);
 
         // An image's settings can be incomplete, because the user data completes them.
@@ -309,7 +309,7 @@ class HostRoleBootTest extends HostRoleScene {
         assertThat(state()).isEqualTo(before);
     }
 
-    private void aMissingUnitIsInstalledAgain(Guest host) throws IOException {
+    private void aMissingUnitOrScriptIsInstalledAgain(Guest host) throws IOException {
         succeeds(play(unit("lbmanager", ETCD)));
         host.sh("rm /etc/systemd/system/lbmanager-announce@.service");
 
@@ -318,6 +318,13 @@ class HostRoleBootTest extends HostRoleScene {
                 ETCD + "\nKEY=elb/" + Moto.REGION + "/" + moto.classic() + "/multiple")));
 
         host.sh("systemctl is-active lbmanager-announce@nginx");
+
+        String script = "/usr/local/libexec/rollcall/lbmanager/hand-over.sh";
+        host.sh("rm " + script);
+        succeeds(play(unit("lbmanager", ETCD)));
+        assertThat(host.sh("stat -c '%U %a' " + script + " $(dirname " + script + ")")
+                        .lines())
+                .containsExactly("root 755", "root 755");
     }
 
     private void containersKeepTheirKeysDuringAnUpgrade(Guest host, EtcdServer etcd) throws IOException {

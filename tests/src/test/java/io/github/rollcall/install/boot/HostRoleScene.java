@@ -61,6 +61,8 @@ abstract class HostRoleScene extends TurnScene {
               new=$tool-$next-${old#$tool-$current-}
               mkdir -p $tool-$next/bin
               tar -xzf ../v$current/$old -C $tool-$next --strip-components 1 $tool-$current/lib/systemd
+              [ $tool = clustercron ] || [ $tool = etcd-aws-cluster ] ||
+                tar -xzf ../v$current/$old -C $tool-$next --strip-components 1 $tool-$current/libexec
               sed -i "1i # $next" $tool-$next/lib/systemd/system/*
               printf '#!/bin/sh\\n# Rollcall command\\nRELEASE=%s exec /opt/%s/bin/%s "$@"\\n' $next $tool-$current $tool >$tool-$next/bin/$tool
               chmod -R a+rx $tool-$next
@@ -196,7 +198,7 @@ abstract class HostRoleScene extends TurnScene {
     List<String> state() {
         return onEachHost(
                 """
-                find /usr/local/bin /etc/systemd/system /etc/default ! -type d -printf '%p %l %m %T@\\n' | sort
+                find /usr/local/bin /usr/local/libexec /etc/systemd/system /etc/default ! -type d -printf '%p %l %m %T@\\n' | sort
                 find /etc/systemd/system /etc/default -type f | sort | xargs sha256sum
                 systemctl show -p Id,InvocationID,NeedDaemonReload '*-presence*' 'lbmanager*' 'etcd-*' nginx | sort
                 ls /tmp/*/saved.tar 2>/dev/null || true

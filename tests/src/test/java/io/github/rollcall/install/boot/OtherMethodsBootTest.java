@@ -123,6 +123,29 @@ class OtherMethodsBootTest extends WebScene {
 
     @Test
     @Tag(Tier.LONG)
+    void aBundleAndTheScriptsOfACheckoutAreInstalledByHand() throws IOException {
+        guest.write(SETTINGS, "ELB_NAME=" + balancer + "\n")
+                .bind(Packed.bundles("elb-presence"), "/packages")
+                .bind(ToolRunner.root().resolve("lib"), "/checkout/lib")
+                .boot();
+        String page = "docs/install-reference.md";
+
+        guest.sh("cd /packages; "
+                + ManualBlocks.block(page, "tar -xzf")
+                        .replace("VERSION", ToolRunner.version())
+                        .replace("amd64", "$(dpkg --print-architecture)"));
+        guest.sh(INSTALL_NGINX + "; systemctl enable --now " + UNIT);
+        awaitInService();
+
+        guest.sh("rm -r /usr/local/libexec/rollcall; cd /checkout; "
+                + ManualBlocks.block(page, "install -D -t /usr/local/libexec/rollcall/TOOL")
+                        .replace("TOOL", "elb-presence"));
+        guest.sh("systemctl restart " + UNIT);
+        assertStoppingNginxDeregisters();
+    }
+
+    @Test
+    @Tag(Tier.LONG)
     void aWrongSettingStopsTheInstaller() throws Exception {
         publish("elb-presence");
         guest.write(SETTINGS, "ELB_NAME=" + balancer + "\n").boot();

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Moto;
-import io.github.rollcall.install.UnitFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests the shell program in {@code ExecStop=} of the two units that follow a service. {@code WebFaultsTest} has the long form. */
+/** Tests {@code wait-after-crash.sh} in the two units that follow a service. {@code WebFaultsTest} has the long form. */
 class ServiceCrashBootTest extends WebScene {
     private static final List<String> UNITS = List.of("elb-presence@app", "lbmanager-announce@app");
 
@@ -51,10 +50,7 @@ class ServiceCrashBootTest extends WebScene {
         etcd = closedAfterwards(EtcdServer.start());
         vpc.expose(etcd.url(), 2379);
         provideCommands(guest, Map.of("elb-presence", "ElbPresence", "lbmanager", "LbManager"));
-        for (String unit : UNITS) {
-            String file = unit.replace("@app", "@.service");
-            guest.write("/etc/systemd/system/" + file, UnitFile.shipped(file).text());
-        }
+        provideUnits(guest);
         guest.env("AWS_METADATA_SERVICE_TIMEOUT", "20")
                 .write(
                         "/etc/systemd/system/app.service",

@@ -42,6 +42,7 @@ class UnitRemediesBootTest extends WebScene {
     @Test
     void aServersOwnUnitKeepsItsWorkersAndNeedsNoReadiness() throws IOException {
         provideCommands(guest, Map.of("elb-presence", "ElbPresence"));
+        provideScripts(guest);
         guest.program("/server", "#!/bin/sh\nsetsid sleep infinity & echo $! >/run/worker\nexec sleep infinity\n")
                 .write(
                         "/etc/systemd/system/own.service",

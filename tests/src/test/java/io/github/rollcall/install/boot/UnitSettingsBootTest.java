@@ -70,8 +70,38 @@ class UnitSettingsBootTest extends BootScene {
         assertThat(calls("current", WATCH, settings, "")).containsExactly("--watch|--leave-on|none|--http|[::]:9");
     }
 
+    @Test
+    void aUnitWithoutItsScriptsFailsAtItsStart() throws IOException {
+        guest = guest("i-0123456789abcdef0");
+        provideUnits(guest);
+        guest.write("/etc/systemd/system/app.service", "[Service]\nExecStart=sleep infinity\n")
+                .write(
+                        "/etc/systemd/system/server-with-presence.service.d/turns.conf",
+                        UnitFile.serverTakeTurns().text())
+                .boot()
+                .sh("groupadd docker; cd /usr/local/libexec/rollcall; rm */watch-turn.sh */hand-over.sh");
+        List<String> units =
+                List.of("elb-presence@app", "server-with-presence", "lbmanager-announce@app", "etcd-presence");
+
+        for (String unit : units) {
+            guest.sh("touch /etc/default/" + unit.replace('@', '-'));
+            assertThat(failedStart(unit)).containsPattern("/(watch-turn|hand-over).sh is missing");
+        }
+        guest.sh("rm -r /usr/local/libexec/rollcall");
+        for (String unit : units) {
+            assertThat(failedStart(unit)).containsPattern("require-scripts.sh.*No such file");
+        }
+    }
+
+    /** Returns the journal after a start that must fail. */
+    private String failedStart(String unit) {
+        assertThat(guest.run("systemctl start " + unit).exit()).as(unit).isNotZero();
+        return guest.sh("systemctl stop " + unit + "; journalctl --sync; journalctl -o cat -u " + unit);
+    }
+
     private void boot() throws IOException {
         guest = guest("i-0123456789abcdef0");
+        provideScripts(guest);
         for (Unit unit : UNITS) {
             String file = unit.name().replace("@app", "@") + ".service";
             guest.write("/root/current/" + file, UnitFile.shipped(file).text())

@@ -53,7 +53,7 @@ class UpgradeBootTest extends UpgradeScene {
         guest.sh(
                 """
                 systemctl disable --now elb-presence@nginx
-                rm -r /opt/elb-presence-* /usr/local/bin/elb-presence /etc/needrestart/conf.d/rollcall-*
+                rm -r /opt/elb-presence-* /usr/local/bin/elb-presence /usr/local/libexec/rollcall /etc/needrestart/conf.d/rollcall-*
                 rm -r /etc/systemd/system/elb-presence@* /etc/systemd/system/server-with-presence.service
                 printf 'TARGET_GROUP=web\\nOPTIONS=--soft-drain\\n' > /etc/default/elb-presence-nginx
                 curl -fsSL -o /root/first.deb https://github.com/%s/releases/download/v%s/elb-presence_%s_%s.deb

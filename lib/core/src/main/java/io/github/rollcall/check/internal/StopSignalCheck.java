@@ -49,7 +49,8 @@ final class StopSignalCheck {
      * and so does the drop-in for taking turns.
      */
     static Optional<Finding> ofStopCommands(UnitFile unit) {
-        return unit.values("ExecStop").stream().allMatch(MAIN_PID.asPredicate())
+        return unit.values("ExecStop").stream()
+                        .allMatch(MAIN_PID.asPredicate().or(line -> line.contains(TurnUnitCheck.WATCHER)))
                 ? Optional.empty()
                 : Optional.of(Finding.warning(
                         "ExecStop= runs before the drain, so requests fail if it stops the server",

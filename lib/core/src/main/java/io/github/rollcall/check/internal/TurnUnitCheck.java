@@ -6,12 +6,16 @@ import org.jspecify.annotations.NullMarked;
 /** Checks that a unit has what {@code --take-turns} needs. Pure. */
 @NullMarked
 final class TurnUnitCheck {
+    /** The script of the shipped units that reports the kind of a stop. */
+    static final String WATCHER = "watch-turn.sh";
+
     private static final String SECTION = "; see docs/elb-presence.md#taking-turns";
 
     private TurnUnitCheck() {}
 
     static Finding of(UnitFile unit) {
-        if (unit.values("ExecStop").stream().noneMatch(line -> line.contains(SystemdStop.MARK))) {
+        if (unit.values("ExecStop").stream()
+                .noneMatch(line -> line.contains(WATCHER) || line.contains(SystemdStop.MARK))) {
             return Finding.warning(
                     unit.name() + " cannot tell a restart from a stop, so a stop or a shutdown also waits for its turn,"
                             + " and the last host stays registered",

@@ -1,13 +1,15 @@
 #!/bin/sh
-# Keeps the instance registered while systemd restarts the crashed service %i. Runs as root in ExecStop=.
+# Usage: wait-after-crash.sh UNIT SERVICE
+# Keeps the instance registered while systemd restarts a crashed service. Runs as root in ExecStop=.
 # If the service returns, this script kills the tool, which therefore cannot deregister. Otherwise the normal stop follows.
 
+unit=$1 service=$2
+
 # Prints a property of the service.
-# shellcheck disable=SC2086 # The name of a property is one word.
-app() { systemctl show --value -p $1 %i.service; }
+app() { systemctl show --value -p "$1" "$service"; }
 
 [ -n "$MAINPID" ] && [ "$(app Restart)" != no ] || exit 0
-started=$(systemctl show --value -p ExecMainStartTimestampMonotonic %n); restarts=$(app NRestarts); previous=
+started=$(systemctl show --value -p ExecMainStartTimestampMonotonic "$unit"); restarts=$(app NRestarts); previous=
 
 # shellcheck disable=SC2034,SC2086 # The variable only counts the polls, and MAINPID is a number.
 for second in $(seq 120); do

@@ -1,15 +1,17 @@
 #!/bin/sh
+# Usage: hand-over.sh UNIT SERVICE DEFAULT_TTL_SECONDS [--only-while-active]
 # Leaves the keys in etcd for the next process, if only this unit restarts. Runs as root in ExecStop=.
 # The tool does not handle SIGUSR1, so that signal ends it before it can withdraw its keys.
 # If this script sends no signal, systemd sends SIGTERM, and the tool withdraws the keys as usual.
+# SERVICE gets the traffic of the keys. With --only-while-active, the keys are withdrawn if SERVICE is not active.
 
 PATH=/usr/bin:/bin
-service="@SERVICE@"
-handover="/run/rollcall-handover-%n"
+unit=$1 service=$2 default_ttl=$3 condition=${4-}
+handover="/run/rollcall-handover-$unit"
 
 # Prints a property of this unit.
 show() {
-  systemctl show --value -p "$1" "%n"
+  systemctl show --value -p "$1" "$unit"
 }
 
 # systemctl quotes and escapes unusual unit names. This filter turns them into patterns that list-jobs accepts.
@@ -20,8 +22,8 @@ quoted_names_as_patterns() {
 # Succeeds if this unit restarts, and no unit that it is ordered after stops or restarts. It fails if a query fails.
 restarts_alone() {
   [ -n "$MAINPID" ] && [ -d "/proc/$MAINPID" ] || return
-  systemctl list-jobs --no-legend "%n" | grep -q " restart " || return
-  systemctl is-active --quiet "$service" || return # only in lbmanager-announce@.service
+  systemctl list-jobs --no-legend "$unit" | grep -q " restart " || return
+  [ "$condition" != --only-while-active ] || systemctl is-active --quiet "$service" || return
   earlier=$(show After) || return
   jobs=$(echo "$earlier" | quoted_names_as_patterns | xargs -r systemctl list-jobs --no-legend --) || return
   ! echo "$jobs" | grep -qE " (stop|restart) "
@@ -50,7 +52,7 @@ guard_service() {
   touch -d "$drain seconds" "$handover" || return
   # At shutdown, lbmanager, the network and the services that precede this unit must also outlast the drain.
   held="lbmanager.service network-online.target $(show After | tr " " "\n" | grep -x "[[:alnum:]:_.@-]*[.]service" | xargs)"
-  systemd-run --quiet --no-block --collect --unit "rollcall-drain-$INVOCATION_ID" --description "Drain of the old keys of %n" \
+  systemd-run --quiet --no-block --collect --unit "rollcall-drain-$INVOCATION_ID" --description "Drain of the old keys of $unit" \
     -p PartOf="$service" -p After="$service" -p After="$held" -p KillSignal=SIGCONT -p TimeoutStopSec=$((drain + 5)) /bin/sh -c \
     "while find \"$handover\" -newermt now 2>/dev/null | grep -q . && systemctl is-active --quiet \"$service\"; do sleep 1; done" || return
   # The temporary unit needs its order only for a stop. Its start must not wait for lbmanager.
@@ -59,10 +61,10 @@ guard_service() {
 
 restarts_alone || exit 0
 # The old keys can get traffic for this many seconds, including a margin.
-drain=$(($(seconds_of_option --ttl @DEFAULT_TTL@) + $(seconds_of_option --linger 0) + 2))
+drain=$(($(seconds_of_option --ttl "$default_ttl") + $(seconds_of_option --linger 0) + 2))
 
 # A later ExecStop= would expect a running tool. With another Type=, the file would be deleted before the next process is ready.
-show ExecStop | tail -n 1 | grep -q rollcall-handover || withdraw_because "a drop-in has added ExecStop="
+show ExecStop | tail -n 1 | grep -qF /hand-over.sh || withdraw_because "a drop-in has added ExecStop="
 show Type | grep -q notify || withdraw_because "a drop-in has changed Type="
 [ "$drain" -lt "$(seconds "$(show TimeoutStopUSec)" 180)" ] || withdraw_because "TimeoutStopSec= does not exceed $drain seconds"
 # After a notice, the status that the tool reports to systemd begins with "absent".

@@ -1,12 +1,12 @@
 #!/bin/sh
+# Usage: watch-turn.sh UNIT SERVICE
 # Tells elb-presence whether its unit restarts or stops, because only a restart waits for its turn. Runs as root in ExecStop=.
 # It creates the file /run/rollcall-restart-ID or /run/rollcall-stop-ID for the tool.
 # During the wait, it also starts the backends that systemd holds back until the service has restarted.
-# A backend is a service that $service is ordered after.
-# watch-start.sh finds this script by the text "rollcall-restart-" and appends " wait", so the script must end with "&".
+# SERVICE is the unit of the server, which can be UNIT itself. A backend is a service that SERVICE is ordered after.
 
 PATH=/usr/bin:/bin
-service="@SERVICE@"
+own_unit=$1 service=$2
 started_early=
 left_to_systemd=
 
@@ -26,18 +26,16 @@ jobs_of_related() {
   echo "$related" | quoted_names_as_patterns | xargs -r systemctl list-jobs --no-legend --full --
 }
 
-is_service_down() { # only in elb-presence@.service
-  activity=$(show ActiveState "$service") || return # only in elb-presence@.service
-  [ "$activity" != active ] # only in elb-presence@.service
-} # only in elb-presence@.service
+is_service_down() {
+  activity=$(show ActiveState "$service") || return
+  [ "$activity" != active ]
+}
 
 # A failed query does not count as a final stop.
 is_final_stop() {
-  own_job=$(systemctl list-jobs --no-legend "%n") || return
-  # shellcheck disable=SC2221,SC2222 # Each unit gets only one of the two equal patterns.
+  own_job=$(systemctl list-jobs --no-legend "$own_unit") || return
   case $own_job in
-    *" restart "*) is_service_down ;; # only in elb-presence@.service
-    *" restart "*) false ;; # only in server-take-turns.conf
+    *" restart "*) [ "$service" != "$own_unit" ] && is_service_down ;;
     *) true ;;
   esac
 }
