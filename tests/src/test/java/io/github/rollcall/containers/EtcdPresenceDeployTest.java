@@ -2,11 +2,13 @@ package io.github.rollcall.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.DockerServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolCommand;
@@ -246,7 +248,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         String file =
                 """
                 services:
-                  api: {labels: !reset {}, secrets: [token], configs: [site], depends_on: [db], volumes: [/data], image: '%s'}
+                  api: {labels: !reset {}, secrets: [token], configs: [site], depends_on: [db], image: '%s'}
                   db: {image: 'nginx:stable-alpine'}
                 secrets: {token: {environment: COMPOSE_PROJECT_NAME}}
                 configs: {site: {content: text}}
@@ -260,7 +262,6 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         CheckReport withoutImage = checked("--no-target");
 
         assertThat(report.exit()).as("%s", report).isZero();
-        assertThat(report.row("mounts").detail()).contains("do not get the data in /data");
         assertThat(withoutImage.exit()).isEqualTo(78);
         assertThat(withoutImage.checks()).as("%s", withoutImage).allMatch(row -> row.result()
                 .equals("not checked"));
@@ -335,19 +336,19 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
 
     @Test
     @Tag(Tier.LONG)
-    void aProjectFolderIsNeededOnlyIfAMountWouldMove() throws IOException {
+    void aForgottenProjectFolderIsRefused() throws IOException {
         Path site = Files.createDirectories(folder.resolve("site/deploy")).getParent();
         Files.writeString(Files.createDirectory(site.resolve("uploads")).resolve("photo"), "kept");
         Files.writeString(
                 site.resolve("deploy/compose.yaml"),
                 """
                 services:
-                  api: {image: 'nginx:stable-alpine', volumes: ['./uploads:/uploads'], healthcheck: {test: exit 0, interval: 1s}}
+                  api: {image: 'nginx:stable-alpine', scale: 1, volumes: ['./uploads:/uploads'], healthcheck: {test: exit 0, interval: 1s}}
                 """);
         String file = "--file=" + site.resolve("deploy/compose.yaml");
         shop.compose(file, "--project-directory", site.toString(), "up", "--detach");
 
-        assertThat(checked(file, "--no-target").row("mounts").result()).isEqualTo("failed");
+        assertThat(checked(file, "--no-target").row("files").result()).isEqualTo("failed");
         assertThat(exits(78, deploying(file, "--no-target"))).contains("with --project-directory");
         exits(0, deploying(file, "--no-target", "--linger=0s", "--project-directory=" + site));
 
@@ -356,18 +357,76 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
     }
 
     @Test
-    @Tag(Tier.LONG)
-    void aMountThatMovesOnPurposeNeedsNoProjectFolder() throws IOException {
-        Path compose = Files.createDirectories(folder.resolve("site/deploy")).resolve("compose.yaml");
-        String yaml =
-                "services: {api: {image: 'nginx:stable-alpine', volumes: ['%s:/uploads'], healthcheck: {test: exit 0, interval: 1s}}}";
-        String file = "--file=" + compose;
-        Files.writeString(compose, yaml.formatted(folder.resolve("old-disk")));
-        shop.compose(file, "--project-directory", folder.resolve("site").toString(), "up", "--detach");
-        Files.writeString(compose, yaml.formatted(folder.resolve("new-disk")));
+    @Tag("compose-faults")
+    void dataInMountsIsRefusedUntilTheFileSaysWhatIsMeant() throws IOException {
+        Path context = Files.createDirectory(folder.resolve("context"));
+        Files.writeString(context.resolve("Dockerfile"), "FROM nginx:stable-alpine\nVOLUME /data\n");
+        ToolRunner.Run build = shop.shell(context, "DOCKER_BUILDKIT=0 docker build --tag stateful .")
+                .run();
+        assertThat(build.exit()).as("%s", build).isZero();
+        String service = "labels: !reset {}, image: stateful, " + FAST;
+        String shared = service + ", tmpfs: [/data], volumes: ['" + context + ":/shared%s']";
+        up(service);
+        daemon.docker("exec", "shop-api-1", "touch", "/data/kept");
+        String volumes = daemon.docker("volume", "ls", "--quiet");
 
-        assertThat(checked(file, "--no-target").exit()).isZero();
-        assertThat(exits(0, deploying(file, "--no-target", "--linger=0s"))).contains("the project folder changes");
+        assertMountIsRefused("empty anonymous volume at /data");
+        assertThat(daemon.docker("volume", "ls", "--quiet")).isEqualTo(volumes);
+        shop.compose("up", "--detach", "--no-deps", "--force-recreate", "api");
+        daemon.docker("exec", "shop-api-1", "rm", "/data/kept");
+
+        shop.override(shared.formatted(""));
+        exits(0, running("--no-target", "--linger=0s"));
+        assertMountIsRefused("two replicas will share the writable mount at /shared");
+        exits(0, running("--no-target", "--linger=0s", "--replicas=1"));
+        for (String remedy : List.of(shared.formatted(":ro"), shared.formatted("") + ", deploy: {replicas: 1}")) {
+            shop.override(remedy);
+            assertThat(checked("--no-target").exit()).isZero();
+        }
+        shop.override(shared.formatted(":ro"));
+        exits(0, running("--no-target", "--linger=0s"));
+    }
+
+    private void assertMountIsRefused(String message) {
+        List<String> before = containers();
+        CheckReport report = checked("--no-target");
+
+        assertThat(report.exit()).as("%s", report).isEqualTo(78);
+        assertThat(report.row("mounts").detail()).contains(message);
+        assertThat(exits(78, running("--no-target"))).contains(message);
+        assertThat(containers()).isEqualTo(before);
+    }
+
+    @Test
+    void aCheckGivesComposeNoModelAndStillSeesAChangedNetwork() throws IOException {
+        assumeFalse(ComposeProject.isOfDebian13(), "this Compose has no models");
+        up(FAST);
+        Path calls = folder.resolve("calls");
+        Programs.write(
+                Path.of(shop.variables().get("DOCKER_CONFIG"), "cli-plugins/docker-model"),
+                """
+                #!/bin/sh
+                [ "$1" != docker-cli-plugin-metadata ] || exec echo '{"SchemaVersion": "0.1.0", "Vendor": "test", "Version": "v1.0.0"}'
+                echo "$@" >>'%s'
+                case $1 in ls) echo '[]' ;; status) echo '{}' ;; esac
+                """
+                        .formatted(calls));
+        String models = "models: {chat: {model: ai/example}}\n";
+        String service = "services: {api: {models: [chat], environment: {PRICE: '$$5 $${'}}}\n";
+
+        for (String file : List.of(models + service, models)) {
+            shop.overrideFile(file);
+            CheckReport report = checked();
+            assertThat(report.exit()).as("%s", report).isZero();
+        }
+        shop.overrideFile(
+                models + service + "networks: {default: {driver_opts: {com.docker.network.driver.mtu: '1400'}}}");
+        assertThat(checked().row("release").detail()).contains("would stop shop-api-1");
+        assertThat(calls).doesNotExist();
+
+        shop.overrideFile(models + service);
+        shop.compose("up", "--dry-run", "--no-start", "api");
+        assertThat(calls).as("the calls of Compose's own dry run").content().contains("pull ai/example");
     }
 
     @Test
@@ -536,7 +595,8 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
                 services:
                   api:
                     labels: !reset {}
-                    volumes: ['%s:/out', /data]
+                    scale: 1
+                    volumes: ['%s:/out']
                     command: sh -c 'trap "sleep 12; touch /out/stopped; exit" TERM; httpd -f & wait'
                     stop_grace_period: 2m
                   worker: {image: 'nginx:stable-alpine', depends_on: {api: {condition: service_started, restart: true}}}
@@ -547,10 +607,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         shop.compose("up", "--detach");
 
         assertThat(exits(0, deploying("--no-target")))
-                .contains(
-                        "the service proxy depends on this service",
-                        "the service worker depends",
-                        "do not get the data in /data")
+                .contains("the service proxy depends on this service", "the service worker depends")
                 .doesNotContain("the service idle");
         assertThat(volume.resolve("stopped")).exists();
     }

@@ -10,6 +10,7 @@
  *   <li>A renamed replica is withdrawn only while another replica works: {@code DrainingName}. Tested by {@code DrainingNameTest}.
  *   <li>Whether a release may start, and when a replica may stop: {@code DeploymentPlan}, {@code HandoverRule}. Tested by
  *       {@code DeploymentPlanTest}, {@code HandoverRuleTest}, {@code DeploymentSimulationTest}.
+ *   <li>A release does not lose the data in a mount: {@code MountRules}. Tested by {@code MountRulesTest}.
  * </ul>
  */
 package io.github.rollcall.containers;

@@ -73,17 +73,26 @@ final class InspectedReplica {
         bindings.putArray("80/tcp").addObject().put("HostIp", "0.0.0.0").put("HostPort", hostPort);
     }
 
-    /** Takes the project's folder, its first file and the source of a bind mount, with spaces between them. */
+    /** Takes the project's folder and its first file, with spaces between them. */
     InspectedReplica project(String cell) {
         String[] paths = cell.split(" +", -1);
-        inspected
-                .withArrayProperty("Mounts")
-                .addObject()
-                .put("Type", "bind")
-                .put("Source", paths[2])
-                .put("Destination", "/uploads");
         return label("com.docker.compose.project.working_dir", paths[0])
                 .label("com.docker.compose.project.config_files", paths[1]);
+    }
+
+    /** Adds a mount in the form TYPE:SOURCE:PATH, with :ro if it is read-only. Null adds nothing. */
+    InspectedReplica mount(String cell) {
+        if (cell != null) {
+            String[] parts = cell.split(":", -1);
+            inspected
+                    .withArrayProperty("Mounts")
+                    .addObject()
+                    .put("Type", parts[0])
+                    .put(parts[0].equals("volume") ? "Name" : "Source", parts[1].replaceAll("^#(.)$", "$1".repeat(64)))
+                    .put("Destination", parts[2])
+                    .put("RW", parts.length == 3);
+        }
+        return this;
     }
 
     Replica read() {

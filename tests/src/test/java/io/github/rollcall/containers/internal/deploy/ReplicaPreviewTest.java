@@ -106,12 +106,18 @@ class ReplicaPreviewTest {
                 'volumes': [{'type': 'volume', 'source': 'data', 'target': '/data/'}, {'type': 'bind', 'source': '//a/./', 'target': '/b'}]
                 """);
 
-        assertThat(replica.mounts().volumes()).isEqualTo(Map.of("/data", "shop_data"));
-        assertThat(replica.mounts().binds())
-                .isEqualTo(Map.of("/b", "/a", "/run/secrets/key", "/key", "/etc/site", "/site.conf"));
+        assertThat(replica.mounts())
+                .containsExactly(
+                        new Mount("/b", Mount.Kind.BIND, "/a", true),
+                        new Mount("/data", Mount.Kind.VOLUME, "shop_data", true),
+                        new Mount("/etc/site", Mount.Kind.BIND, "/site.conf", false),
+                        new Mount("/run/secrets/key", Mount.Kind.BIND, "/key", false));
         assertThat(replica.origin().composeVersion()).isEqualTo("5.5.1");
-        assertThat(preview("").mounts().volumes()).containsOnlyKeys("/data", "/cache");
-        assertThat(preview("'volumes_from': ['other']").mounts().volumes()).isEmpty();
+        assertThat(preview("").mounts())
+                .allMatch(Mount::isAnonymous)
+                .map(Mount::path)
+                .containsExactly("/cache", "/data");
+        assertThat(preview("'volumes_from': ['other']").mounts()).isEmpty();
     }
 
     @ParameterizedTest

@@ -108,7 +108,7 @@ final class SampleReplicas {
                 words.contains("own") ? List.of(new Member("10.0.0.9", port)) : List.of(),
                 words.contains("elb") ? Set.of(target("elb")) : Set.of(),
                 new Replica.Addresses(List.of(), List.of()),
-                new Replica.Mounts(Map.of("/data", words.contains("anonymous") ? name : "shared"), Map.of()),
+                List.of(new Mount("/data", Mount.Kind.VOLUME, words.contains("anonymous") ? name : "shared", false)),
                 new Replica.Origin(files, "/" + name, false, name, Optional.empty(), ""));
     }
 

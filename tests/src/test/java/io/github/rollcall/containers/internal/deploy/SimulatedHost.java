@@ -17,7 +17,6 @@ import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -78,7 +77,7 @@ final class SimulatedHost implements ServiceHost, AutoCloseable {
                     List.of(),
                     Set.of(),
                     new Replica.Addresses(List.of(), List.of()),
-                    new Replica.Mounts(Map.of(), Map.of()),
+                    List.of(),
                     new Replica.Origin(List.of(), "/shop", false, "" + composeNumber, Optional.empty(), ""));
         }
     }

@@ -24,19 +24,16 @@ class TakeoverTest {
             "route53", "route53/us-east-1/Z1/api.example.com/multiple");
 
     private static void assertVerdict(
-            InspectedReplica old, InspectedReplica next, List<Reference> references, String options, String expected) {
+            InspectedReplica old, InspectedReplica next, List<Reference> references, String expected) {
         assertVerdict(
-                new Takeover(
-                        List.of(old.read()),
-                        List.of(next.created().read()),
-                        List.of(),
-                        references,
-                        SampleReplicas.request(options)),
-                expected);
+                new Takeover(List.of(old.read()), List.of(next.created().read()), List.of(), references), expected);
     }
 
     private static void assertVerdict(Takeover takeover, String expected) {
-        List<Objection> objections = takeover.objections();
+        assertVerdict(takeover.objections(), expected);
+    }
+
+    static void assertVerdict(List<Objection> objections, String expected) {
         if (expected == null) {
             assertThat(objections).isEmpty();
             return;
@@ -74,33 +71,7 @@ class TakeoverTest {
             alb     | 21100       | 21200-21299 | warning: 21100 closes
             """)
     void ports(String target, String old, String next, String expected) {
-        assertVerdict(announcing(target, old), announcing(target, next), List.of(), null, expected);
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-            /a /a/d/c.yaml /a/up | /a/d /a/d/c.yaml /a/d/up |                     | refusal: from /a/up to /a/d/up
-            /a /b/c.yaml /a/up   | /b /b/c.yaml /b/up       |                     | refusal: --project-directory
-            /a/b /a/c.yaml /a/up | /c/d /c/d/c.yaml /c/up   |                     | refusal: from /a/up to /c/up
-            /a /a/d/c.yaml /srv  | /a/d /a/d/c.yaml /mnt    |                     | warning: changes from /srv to /mnt
-            /a /a/d/c.yaml /a/up | /a/d /a/d/c.yaml /mnt/up |                     | warning: from /a to /a/d
-            /a /a/d/c.yaml /srv  | /a/d /a/d/c.yaml /srv    |                     | warning: from /a to /a/d, so Compose looks there for .env
-            /a /a/d/c.yaml /a/up | /b /b/d/c.yaml /b/up     | --project-directory |
-            /a /a/d/c.yaml /a/up | /a /a/c.yaml /a/other    |                     |
-            /a /a/c.yaml /a/up   | /b /b/c.yaml /b/up       |                     |
-            /a /a/c.yaml /a/up   | /a /a/c.yaml /a/other    |                     |
-            /a/d d/c.yaml /a/up  | /b/d /b/d/c.yaml /b/up   |                     |
-            """)
-    void bindMounts(String old, String next, String options, String expected) {
-        assertVerdict(
-                new InspectedReplica().project(old),
-                new InspectedReplica().project(next),
-                List.of(),
-                options,
-                expected);
+        assertVerdict(announcing(target, old), announcing(target, next), List.of(), expected);
     }
 
     @ParameterizedTest
@@ -125,12 +96,12 @@ class TakeoverTest {
         JsonNode other = InspectedReplica.json(
                 "{'Id': 'f', 'State': 'running', 'Names': ['/front'], 'Labels': {'com.docker.compose.oneoff': '%s'}, %s}"
                         .formatted(isOneOff, settings.replace("ID", InspectedReplica.ID)));
-        InspectedReplica old = new InspectedReplica().project("/a /a/c.yaml /a/up");
+        InspectedReplica old = new InspectedReplica().mount("bind:/a/up:/uploads");
 
         List<Reference> references =
                 Reference.of(ListedContainer.of(other, SampleContainer.ports(other)), other, List.of(old.read()));
 
-        assertVerdict(old, new InspectedReplica().project("/b /b/c.yaml /b/up"), references, null, expected);
+        assertVerdict(old, new InspectedReplica().mount("bind:/b/up:/uploads"), references, expected);
     }
 
     /** The old replica has 10.0.2.5, fd00::5 and 02:42:0a:00:02:05 on the network lan. If it is fixed, so is its first address. */
@@ -176,15 +147,14 @@ class TakeoverTest {
                         List.of(old.read()),
                         Collections.nCopies(count, next.created().read()),
                         ServiceDefinition.of(model, "api").fixedAddresses(),
-                        List.of(),
-                        SampleReplicas.request(null)),
+                        List.of()),
                 expected);
     }
 
     @ParameterizedTest
     @CsvSource({"backend, warning: has the name backend", "shop_api_1,", "shop-api-12.rollcall-draining,"})
     void names(String name, String expected) {
-        assertVerdict(new InspectedReplica().name(name), new InspectedReplica(), List.of(), null, expected);
+        assertVerdict(new InspectedReplica().name(name), new InspectedReplica(), List.of(), expected);
     }
 
     @Test

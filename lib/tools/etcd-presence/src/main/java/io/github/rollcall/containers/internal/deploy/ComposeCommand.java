@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.rollcall.tool.CallerEnvironment;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.Durations;
@@ -12,9 +13,9 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.SearchPath;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,12 +107,27 @@ public record ComposeCommand(
     }
 
     public List<String> wouldStop(int total) {
-        Printed preview = run(up(total, "--dry-run", "--no-start", "--no-build", "--pull=never"));
+        List<String> dryRun = up(total, "--dry-run", "--no-start", "--no-build", "--pull=never");
+        Printed preview = withoutModels()
+                .map(model -> run(options.withFileFromInput(), dryRun, model))
+                .orElseGet(() -> run(dryRun));
         return STOPPED.matcher(preview.out() + preview.err())
                 .results()
                 .map(match -> match.group(1))
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the configuration without its models, if it has any. Even a dry run of Compose pulls and configures them. */
+    private Optional<String> withoutModels() {
+        JsonNode model =
+                parse(run(List.of("config", "--format", "json", service)).out());
+        boolean hasModels = false;
+        for (JsonNode settings : model.path("services")) {
+            hasModels |= ((ObjectNode) settings).remove("models") != null;
+        }
+        // Compose ignores a model that no service names.
+        return hasModels ? Optional.of(((ObjectNode) model).without("models").toString()) : Optional.empty();
     }
 
     public void create(int total) {
@@ -131,12 +147,16 @@ public record ComposeCommand(
     }
 
     private Printed run(List<String> words) {
-        Result result = execute(options.words(), words);
+        return run(options, words, "");
+    }
+
+    private Printed run(ProjectOptions selection, List<String> words, String input) {
+        Result result = execute(selection.words(), words, input);
         if (result.exit() == 0) {
             return result.printed();
         }
         // Without the plugin, docker reports only that it does not know an option.
-        if (execute(List.of(), List.of("version")).exit() != 0) {
+        if (execute(List.of(), List.of("version"), "").exit() != 0) {
             throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
                     "docker has no working Compose plugin",
@@ -151,11 +171,13 @@ public record ComposeCommand(
                                 "; ", lines.subList(Math.max(0, lines.size() - LINES_OF_AN_ERROR), lines.size())));
     }
 
-    private Result execute(List<String> selection, List<String> words) {
+    private Result execute(List<String> selection, List<String> words, String input) {
         String name = name(words);
         waiting.requireNoSignal();
         waiting.log().debug("running " + name);
         Process process = launch(selection, words);
+        // At the end of its input, Compose keeps a changed volume. Recreating the volume would stop the old replicas.
+        write(process.getOutputStream(), input);
         CompletableFuture<Printed> result =
                 read(process.getInputStream()).thenCombine(read(process.getErrorStream()), Printed::new);
         Shutdown shutdown = waiting.shutdown();
@@ -195,8 +217,7 @@ public record ComposeCommand(
                 .findFirst()
                 .orElseThrow(() -> new RollcallException(
                         ExitCode.CONFIG, "docker is not on the PATH; install it with its Compose plugin"));
-        // Without input, Compose keeps a changed volume. Recreating the volume would stop the old replicas.
-        ProcessBuilder builder = new ProcessBuilder(docker, "compose").redirectInput(new File("/dev/null"));
+        ProcessBuilder builder = new ProcessBuilder(docker, "compose");
         builder.command().addAll(selection);
         builder.command().addAll(words);
         builder.environment().clear();
@@ -208,6 +229,19 @@ public record ComposeCommand(
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.CONFIG, "cannot run docker", e);
         }
+    }
+
+    private void write(OutputStream stream, String text) {
+        new DaemonThreads("compose")
+                .newThread(() -> {
+                    try (stream) {
+                        stream.write(text.getBytes(UTF_8));
+                    } catch (IOException e) {
+                        // Compose has exited, and reports the reason itself.
+                        waiting.log().trace(e);
+                    }
+                })
+                .start();
     }
 
     private static CompletableFuture<String> read(InputStream stream) {
@@ -222,11 +256,15 @@ public record ComposeCommand(
                 task -> new DaemonThreads("compose").newThread(task).start());
     }
 
-    /** The parser's error is left out, because it quotes the configuration, which can contain secrets. */
+    /** Compose doubles each dollar sign in its output. */
     private static JsonNode parse(Printed printed) {
+        return parse(printed.out().replace("$$", "$"));
+    }
+
+    /** The parser's error is left out, because it quotes the configuration, which can contain secrets. */
+    private static JsonNode parse(String json) {
         try {
-            // Compose doubles each dollar sign in its output.
-            return new ObjectMapper().readTree(printed.out().replace("$$", "$"));
+            return new ObjectMapper().readTree(json);
         } catch (JsonProcessingException e) {
             throw new RollcallException(ExitCode.CONFIG, "docker compose config did not print JSON; update Compose");
         }

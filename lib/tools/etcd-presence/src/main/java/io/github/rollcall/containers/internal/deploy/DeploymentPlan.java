@@ -162,7 +162,10 @@ record DeploymentPlan(
     }
 
     private Stream<Objection> takeover() {
-        return new Takeover(old, created, definition.fixedAddresses(), references, request).objections().stream();
+        boolean hasReplicaCount = request.replicas().or(definition::replicas).isPresent();
+        return Stream.concat(
+                new Takeover(old, created, definition.fixedAddresses(), references).objections().stream(),
+                new MountRules(old, release(), hasReplicaCount, request).objections());
     }
 
     private void warnOfFiles(List<Objection> warnings) {
@@ -229,7 +232,6 @@ record DeploymentPlan(
         String target = member.balancerName();
         boolean isKept = release().targets().contains(target);
         if (isKept && member.isSingle()) {
-
             refusals.add(refusal(
                     TARGETS,
                     target + ": with class single, a new replica takes all traffic before it is verified",

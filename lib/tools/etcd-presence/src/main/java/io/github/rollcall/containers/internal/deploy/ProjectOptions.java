@@ -23,6 +23,11 @@ public record ProjectOptions(
         return words;
     }
 
+    /** Returns these options for a configuration that Compose reads from its standard input. */
+    ProjectOptions withFileFromInput() {
+        return new ProjectOptions(List.of("-"), envFiles, name, directory);
+    }
+
     /**
      * Returns the labels in which Compose would record these paths, without their prefix. If Compose chooses the files itself, their
      * list is empty, and the project's folder is assumed to be the current folder.

@@ -6,7 +6,6 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.MemberKey;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +24,7 @@ import org.jspecify.annotations.NullMarked;
  * @param fixedPorts the host ports that its configuration names without a range
  * @param ownEndpoints the container's own addresses, each without a port and with each exposed port
  * @param hostTargets the names of the targets whose member is the whole host
+ * @param mounts its volumes and bind mounts, sorted by their paths
  */
 @NullMarked
 public record Replica(
@@ -40,7 +40,7 @@ public record Replica(
         List<Member> ownEndpoints,
         Set<String> hostTargets,
         Addresses addresses,
-        Mounts mounts,
+        List<Mount> mounts,
         Origin origin) {
     enum State {
         /** The container has never started. */
@@ -73,9 +73,6 @@ public record Replica(
      * @param fixed the IP addresses that its configuration names
      */
     record Addresses(List<NetworkAddress> current, List<NetworkAddress> fixed) {}
-
-    /** The names of the volumes and the sources of the bind mounts, by their paths in the container. */
-    record Mounts(Map<String, String> volumes, Map<String, String> binds) {}
 
     /**
      * How Compose created the container.

@@ -17,7 +17,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ReplicaPreview {
-    private static final String ANONYMOUS_VOLUME = "a new anonymous volume";
     private static final Pattern PORT_RANGE = Pattern.compile("(\\d{1,5})-(\\d{1,5})(.*)");
 
     private ReplicaPreview() {}
@@ -93,19 +92,20 @@ final class ReplicaPreview {
         if (!settings.has("volumes_from")) {
             defaults.path("Volumes")
                     .fieldNames()
-                    .forEachRemaining(path -> mount(mounts, "volume", ANONYMOUS_VOLUME, path));
+                    .forEachRemaining(path -> mount(mounts, "volume", Mount.NEW_VOLUME, path));
         }
         settings.path("tmpfs")
                 .forEach(one -> mount(mounts, "tmpfs", "", one.asText().split(":", 2)[0]));
         for (JsonNode one : settings.path("volumes")) {
             String type = one.path("type").asText();
             String source = one.path("source").asText();
-            String volume = model.path("volumes").path(source).path("name").asText(ANONYMOUS_VOLUME);
+            String volume = model.path("volumes").path(source).path("name").asText(Mount.NEW_VOLUME);
             mount(
-                    mounts,
-                    type,
-                    type.equals("volume") ? volume : source,
-                    one.path("target").asText());
+                            mounts,
+                            type,
+                            type.equals("volume") ? volume : source,
+                            one.path("target").asText())
+                    .put("RW", !one.path("read_only").asBoolean());
         }
         // Compose mounts a secret or a config only if it comes from a file.
         Map.of("secrets", "/run/secrets", "configs", "/").forEach((kind, folder) -> {
@@ -114,23 +114,25 @@ final class ReplicaPreview {
                 JsonNode file = model.path(kind).path(source).path("file");
                 if (file.isTextual()) {
                     String target = one.path("target").asText(source);
-                    mount(mounts, "bind", file.asText(), target.startsWith("/") ? target : folder + "/" + target);
+                    mount(mounts, "bind", file.asText(), target.startsWith("/") ? target : folder + "/" + target)
+                            .put("RW", false);
                 }
             }
         });
         return mounts;
     }
 
-    private static void mount(Map<String, JsonNode> mounts, String type, String source, String target) {
+    private static ObjectNode mount(Map<String, JsonNode> mounts, String type, String source, String target) {
         String path = clean(target);
-        mounts.put(
-                path,
-                JsonNodeFactory.instance
-                        .objectNode()
-                        .put("Type", type)
-                        .put("Name", source)
-                        .put("Source", clean(source))
-                        .put("Destination", path));
+        ObjectNode mount = JsonNodeFactory.instance
+                .objectNode()
+                .put("Type", type)
+                .put("Name", source)
+                .put("Source", clean(source))
+                .put("Destination", path)
+                .put("RW", true);
+        mounts.put(path, mount);
+        return mount;
     }
 
     /** Removes redundant slashes and dots, as Docker does. Java's paths would reject characters that the locale lacks. */

@@ -16,12 +16,11 @@ import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.loadbalancer.Member;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -67,7 +66,7 @@ public record ReplicaReader(Function<RunningContainer, Publication> rules, Funct
                                 ? addresses(inspected, "/IPAddress", "/GlobalIPv6Address", "/MacAddress")
                                 : List.of(),
                         addresses(inspected, "/IPAMConfig/IPv4Address", "/IPAMConfig/IPv6Address")),
-                new Replica.Mounts(mounts(inspected, "volume", "Name"), mounts(inspected, "bind", "Source")),
+                mounts(inspected),
                 origin(inspected, DrainingName.original(publication.container().name())));
     }
 
@@ -116,15 +115,19 @@ public record ReplicaReader(Function<RunningContainer, Publication> rules, Funct
                 .toList();
     }
 
-    private static Map<String, String> mounts(JsonNode inspected, String type, String source) {
-        Map<String, String> mounts = new TreeMap<>();
+    private static List<Mount> mounts(JsonNode inspected) {
+        List<Mount> mounts = new ArrayList<>();
         for (JsonNode mount : inspected.path("Mounts")) {
-            if (mount.path("Type").asText().equals(type)) {
-                mounts.put(
-                        mount.path("Destination").asText(), mount.path(source).asText());
+            String path = mount.path("Destination").asText();
+            String type = mount.path("Type").asText();
+            boolean isWritable = mount.path("RW").asBoolean();
+            if (type.equals("volume")) {
+                mounts.add(new Mount(path, Mount.Kind.VOLUME, mount.path("Name").asText(), isWritable));
+            } else if (type.equals("bind")) {
+                mounts.add(new Mount(path, Mount.Kind.BIND, mount.path("Source").asText(), isWritable));
             }
         }
-        return mounts;
+        return mounts.stream().sorted(Comparator.comparing(Mount::path)).toList();
     }
 
     private static Replica.State state(JsonNode state) {

@@ -4,12 +4,9 @@ import static io.github.rollcall.containers.internal.deploy.Objection.SEE_MANUAL
 import static io.github.rollcall.containers.internal.deploy.Objection.refusal;
 import static io.github.rollcall.containers.internal.deploy.Objection.warning;
 
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,9 +25,8 @@ import org.jspecify.annotations.NullMarked;
  * Any setting of a stopped container      ignored, although such a container can keep a stale link when it starts
  * Name                                    warning if it was a container_name
  * Aliases, including the service's name   taken over
- * Labels: a forgotten project folder      warning, because that folder has the .env file
- * Mounts: volume                          taken over if it has the same name; otherwise a warning
- * Mounts: bind                            refusal if it moves with a forgotten project folder; otherwise intended
+ * Labels: the project folder              see MountRules
+ * Mounts: volume, bind                    see MountRules
  * Mounts: tmpfs, image                    harmless, because they hold no lasting data
  * PortBindings: range or any port         taken over by the announcement
  * PortBindings: fixed port, kept          refusal, because two replicas cannot share it
@@ -44,17 +40,11 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record Takeover(
-        List<Replica> old,
-        List<Replica> created,
-        List<NetworkAddress> fixedAddresses,
-        List<Reference> references,
-        DeployRequest request) {
+        List<Replica> old, List<Replica> created, List<NetworkAddress> fixedAddresses, List<Reference> references) {
     List<Objection> objections() {
         return Stream.of(
                         references.stream().flatMap(reference -> judge(reference).stream()),
                         old.stream().flatMap(one -> name(one).stream()),
-                        old.stream().flatMap(this::volumes),
-                        old.stream().flatMap(this::binds),
                         sharedPorts(),
                         lostPorts(),
                         sharedAddresses(),
@@ -108,55 +98,6 @@ record Takeover(
                         "name",
                         "no new replica has the name " + name,
                         "if a proxy or a cron job uses that name, change it to the service's name"));
-    }
-
-    private Stream<Objection> volumes(Replica replica) {
-        return changed(replica.mounts().volumes(), release().mounts().volumes())
-                .map(volume -> warning(
-                        "mounts",
-                        "the new replicas do not get the data in " + volume.getKey() + ", which stays in the volume "
-                                + volume.getValue(),
-                        "if the service needs that data, copy it into a named volume, and mount that volume"));
-    }
-
-    private Stream<Objection> binds(Replica replica) {
-        String folder = replica.origin().folder();
-        if (!replica.origin().hasSeparateFolder()
-                || folder.equals(release().origin().folder())
-                || request.chosenFiles().contains("--project-directory")) {
-            return Stream.empty();
-        }
-        Map<String, String> next = release().mounts().binds();
-        List<Objection> moved = changed(replica.mounts().binds(), next)
-                .filter(bind -> Path.of("/", release().origin().folder())
-                        .resolve(Path.of("/", folder).relativize(Path.of("/", bind.getValue())))
-                        .normalize()
-                        .toString()
-                        .equals(next.get(bind.getKey())))
-                .map(bind -> refusal(
-                        "mounts",
-                        "the old replicas have the project folder " + folder + ", and the source of " + bind.getKey()
-                                + " would change from " + bind.getValue() + " to " + next.get(bind.getKey()),
-                        "name the project folder of this release with --project-directory"))
-                .toList();
-        if (!moved.isEmpty()) {
-            return moved.stream();
-        }
-        String changes = changed(replica.mounts().binds(), next)
-                .map(bind -> "; the source of " + bind.getKey() + " changes from " + bind.getValue() + " to "
-                        + next.get(bind.getKey()))
-                .collect(Collectors.joining());
-        return Stream.of(warning(
-                "files",
-                "the project folder changes from " + folder + " to "
-                        + release().origin().folder() + ", so Compose looks there for .env" + changes,
-                "if the service needs the old folder, name it with --project-directory, and deploy again"));
-    }
-
-    /** Returns the old mounts whose paths get another source. */
-    private static Stream<Map.Entry<String, String>> changed(Map<String, String> before, Map<String, String> after) {
-        return before.entrySet().stream().filter(mount -> !after.getOrDefault(mount.getKey(), mount.getValue())
-                .equals(mount.getValue()));
     }
 
     private Stream<Objection> sharedPorts() {
