@@ -109,24 +109,41 @@ class RestoreDrillTest {
     }
 
     @Test
-    void etcdIsStartedAgainIfItsPortWasTaken() throws IOException {
-        Run run = drillWithPortCollisions(2);
+    void etcdListensOnlyOnSocketsInAPrivateFolder() throws IOException {
+        String key = store(TestDatabase.of(7, 100));
+        Path seen = programs.resolve("seen");
+        program(
+                "etcd",
+                "PATH=${PATH#*:}; [ \"$1\" = --version ] || { stat -c %%a .; printf '%%s\\n' \"$@\"; } >'%s'; exec etcd \"$@\""
+                        .formatted(seen));
 
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(run.out()).contains("\"keys\":1,");
-        assertThat(Files.readAllLines(programs.resolve("starts"))).hasSizeGreaterThan(2);
+        Run run = tool("--verify-backup", key)
+                .env("PATH", programs + ":" + EtcdLab.pathWithEtcd())
+                .run();
+
+        assertThat(Files.readAllLines(seen))
+                .as("%s", run)
+                .startsWith("700")
+                .filteredOn(argument -> argument.startsWith("--listen"))
+                .containsExactly("--listen-peer-urls=unix://peer:0", "--listen-client-urls=unix://client:0");
         assertThat(folder).isEmptyDirectory();
     }
 
     @Test
-    void aDrillThatNeverGetsAPortExitsWith75() throws IOException {
-        Run run = drillWithPortCollisions(1000);
+    void aFolderThatIsTooDeepForASocketNeedsALink() throws IOException {
+        try (EtcdServer etcd = EtcdServer.start()) {
+            assertThat(tool("--backup", "--endpoints=" + etcd.url()).run().exit())
+                    .isZero();
+        }
+        folder = Files.createDirectory(folder.resolve("d".repeat(100)));
 
-        assertThat(run.exit()).as("%s", run).isEqualTo(75);
-        assertThat(run.err()).contains("was not verified", "address already in use");
-        assertThat(run.out()).isEmpty();
-        assertThat(Files.readAllLines(programs.resolve("starts"))).hasSize(5);
-        assertThat(folder).isEmptyDirectory();
+        Run refused = tool("--verify-backup", "latest").run();
+        folder = Files.createSymbolicLink(programs.resolve("link"), folder);
+        Run linked = tool("--verify-backup", "latest").run();
+
+        assertThat(refused.exit()).as("%s", refused).isEqualTo(78);
+        assertThat(refused.err()).contains("--backup-temp-dir");
+        assertThat(linked.exit()).as("%s", linked).isZero();
     }
 
     @ParameterizedTest
@@ -237,31 +254,6 @@ class RestoreDrillTest {
 
             assertThat(run.out()).containsPattern("\r +\r[^\r]*error: ").doesNotContain("phase=");
         }
-    }
-
-    /** Verifies a backup of one key. In the first starts, etcd's peer listener takes the client port. */
-    private Run drillWithPortCollisions(int collisions) throws IOException {
-        try (EtcdServer etcd = EtcdServer.start()) {
-            etcd.put("a", "value");
-            Run backup = tool("--backup", "--endpoints=" + etcd.url()).run();
-            assertThat(backup.exit()).as("%s", backup).isZero();
-        }
-        program(
-                "etcd",
-                """
-                PATH=${PATH#*:}
-                for argument; do
-                  case $argument in --listen-client-urls=*)
-                    echo "$argument" >>'%1$s'
-                    [ "$(wc -l <'%1$s')" -gt %2$s ] || exec etcd "$@" "--listen-peer-urls=${argument#*=}"
-                  esac
-                done
-                exec etcd "$@"
-                """
-                        .formatted(programs.resolve("starts"), collisions));
-        return tool("--verify-backup", "latest", "--json")
-                .env("PATH", programs + ":" + EtcdLab.pathWithEtcd())
-                .run();
     }
 
     private String pathWithEtcdThat(String action) throws IOException {

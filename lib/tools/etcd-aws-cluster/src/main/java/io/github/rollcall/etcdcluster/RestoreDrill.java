@@ -103,10 +103,10 @@ public final class RestoreDrill {
         log.info("verifying", "key", backup.key(), "bytes", backup.size(), "etcd", command.version());
         try (Workspace workspace = new Workspace(folderFor(backup));
                 BackupProgress progress = BackupProgress.onTerminalOr(log)) {
+            TemporaryEtcd etcd = new TemporaryEtcd(installed, command, workspace, attempts.shutdown());
             DownloadedBackup snapshot =
                     attempts.retried(() -> backups.store().download(backup, workspace.file("snapshot.db"), progress));
             progress.begin("restoring");
-            TemporaryEtcd etcd = new TemporaryEtcd(installed, command, workspace, attempts.shutdown());
             return attempts.once(() -> serve(etcd, snapshot, backup));
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.CONFIG, "cannot use --backup-temp-dir", e);

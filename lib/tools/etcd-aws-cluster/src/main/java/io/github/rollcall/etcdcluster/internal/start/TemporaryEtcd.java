@@ -8,13 +8,7 @@ import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
-import io.github.rollcall.tool.internal.HttpCall;
-import io.github.rollcall.tool.internal.HttpReply;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,18 +18,21 @@ import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Restores a snapshot as a cluster of one member on the loopback interface, and reads its state. A restore replaces the list of
- * members, so this etcd never contacts the real cluster.
+ * Restores a snapshot as a cluster of one member, and reads its state. A restore replaces the list of members, so this etcd never
+ * contacts the real cluster. It listens only on Unix sockets in the workspace, which no other user can reach.
  */
 @NullMarked
 public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Workspace workspace, Shutdown shutdown) {
     private static final String NAME = "verify";
-    private static final String LOOPBACK = "127.0.0.1";
+
+    /** Every supported etcd takes the host and the port of a unix URL as the name of a socket in its working directory. */
+    private static final String CLIENT_SOCKET = "client:0";
+
+    private static final String PEER_URL = "unix://peer:0";
+
     private static final Duration START_TIMEOUT = Duration.ofMinutes(15);
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(100);
-    private static final int MAX_METRICS_BYTES = 4 << 20;
-    private static final int MAX_STARTS = 5;
+    private static final int MAX_SOCKET_PATH = 102;
 
     /** The key and the end of the range are one zero byte in Base64, which selects all keys. */
     private static final String COUNT_ALL = "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"count_only\":true}";
@@ -48,6 +45,17 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
      */
     public record Contents(long revision, long keys) {}
 
+    /** Rejects a workspace in which no socket can be reached, because the path of a socket has at most about 100 bytes. */
+    public TemporaryEtcd {
+        if (workspace.file(CLIENT_SOCKET).toString().getBytes(StandardCharsets.UTF_8).length > MAX_SOCKET_PATH) {
+            throw RollcallException.withRemedy(
+                    ExitCode.CONFIG,
+                    "the path " + workspace.file(CLIENT_SOCKET) + " is too long for a Unix socket",
+                    "set --backup-temp-dir to a shorter path, or to a symbolic link",
+                    null);
+        }
+    }
+
     /**
      * Restores the snapshot and starts etcd, which runs until the workspace is closed.
      *
@@ -56,14 +64,12 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
     public Contents serve(DownloadedBackup snapshot) throws IOException {
         DatabaseSummary expected = snapshot.data();
         Path data = workspace.file("data");
-        // The peer URL only names the member. The port that etcd listens on is chosen by the kernel.
-        String peerUrl = url(0).toString();
         RestoreRun.Target target = new RestoreRun.Target(
                 data,
                 Optional.empty(),
                 NAME,
-                peerUrl,
-                NAME + "=" + peerUrl,
+                PEER_URL,
+                NAME + "=" + PEER_URL,
                 UUID.randomUUID().toString(),
                 0);
         try {
@@ -82,30 +88,24 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
         return served;
     }
 
-    /** Starts etcd on a free port. If that port is taken before etcd listens on it, another port is tried. */
     private Contents startAndRead(Path data, DatabaseSummary expected) throws IOException {
-        for (int starts = 1; ; starts++) {
-            URI client = url(freePort());
-            Process etcd = start(
-                    "etcd",
-                    "--name=" + NAME,
-                    "--data-dir=" + data,
-                    "--listen-peer-urls=" + url(0),
-                    "--listen-client-urls=" + client,
-                    "--advertise-client-urls=" + client,
-                    "--quota-backend-bytes=-1");
-            Optional<Contents> contents = awaitContents(etcd, client, expected);
-            if (contents.isPresent()) {
-                return contents.get();
-            }
-            if (starts == MAX_STARTS || !output().reason().contains("address already in use")) {
-                throw output().failure("etcd cannot start from it", etcd.exitValue());
-            }
+        Process etcd = start(
+                "etcd",
+                "--name=" + NAME,
+                "--data-dir=" + data,
+                "--listen-peer-urls=" + PEER_URL,
+                "--listen-client-urls=unix://" + CLIENT_SOCKET,
+                "--advertise-client-urls=unix://" + CLIENT_SOCKET,
+                "--quota-backend-bytes=-1");
+        Optional<Contents> contents = awaitContents(etcd, workspace.file(CLIENT_SOCKET), expected);
+        if (contents.isEmpty()) {
+            throw output().failure("etcd cannot start from it", etcd.exitValue());
         }
+        return contents.get();
     }
 
     /** Returns empty if etcd has exited. */
-    private Optional<Contents> awaitContents(Process etcd, URI client, DatabaseSummary data) throws IOException {
+    private Optional<Contents> awaitContents(Process etcd, Path client, DatabaseSummary data) throws IOException {
         long start = shutdown.nanoTime();
         while (shutdown.nanoTime() - start < START_TIMEOUT.toNanos() && shutdown.sleepUnlessStopped(POLL)) {
             Optional<Contents> contents = read(client, data);
@@ -121,29 +121,24 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
     }
 
     /** Returns empty while etcd is starting. */
-    private static Optional<Contents> read(URI client, DatabaseSummary data) {
+    private static Optional<Contents> read(Path client, DatabaseSummary data) {
         try {
-            HttpReply reply = HttpCall.post(
-                            client.resolve("/v3/kv/range"), REQUEST_TIMEOUT, COUNT_ALL.getBytes(StandardCharsets.UTF_8))
-                    .send();
-            if (reply.status() == 200) {
-                JsonObject range = JsonParser.parseString(reply.text()).getAsJsonObject();
+            SocketRequest.Response reply = new SocketRequest("POST", "/v3/kv/range", COUNT_ALL).send(client);
+            if (reply.isOk()) {
+                JsonObject range = JsonParser.parseString(reply.body()).getAsJsonObject();
                 return Optional.of(new Contents(
                         range.getAsJsonObject("header").get("revision").getAsLong(),
                         range.has("count") ? range.get("count").getAsLong() : 0));
             }
             // A backup keeps its authentication. The metrics have both numbers and need no password.
-            return ErrorTexts.needsUser(reply.text()) ? fromMetrics(client, data) : Optional.empty();
+            return ErrorTexts.needsUser(reply.body()) ? fromMetrics(client, data) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();
         }
     }
 
-    private static Optional<Contents> fromMetrics(URI client, DatabaseSummary data) throws IOException {
-        String metrics = HttpCall.get(client.resolve("/metrics"), REQUEST_TIMEOUT)
-                .sizeLimit(MAX_METRICS_BYTES)
-                .send()
-                .text();
+    private static Optional<Contents> fromMetrics(Path client, DatabaseSummary data) throws IOException {
+        String metrics = new SocketRequest("GET", "/metrics", "").send(client).body();
         return Optional.of(new Contents(
                 metric(metrics, "etcd_debugging_mvcc_current_revision"),
                 metric(metrics, "etcd_debugging_mvcc_keys_total") - (data.hasBumpEntry() ? 1 : 0)));
@@ -164,16 +159,5 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
 
     private ProgramOutput output() {
         return new ProgramOutput(workspace.file("output"));
-    }
-
-    private static URI url(int port) {
-        return URI.create("http://" + LOOPBACK + ":" + port);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            return socket.getLocalPort();
-        }
     }
 }
