@@ -99,7 +99,11 @@ final class ClusterJoiner implements AutoCloseable {
             // Only a real restart continues without a usable token.
             StartRules.checkToken(view);
         }
-        return mode == Mode.START && view.mayFound() ? view.withOrigin(origins.fresh(view)) : view;
+        if (mode != Mode.START || !view.mayFound()) {
+            return view;
+        }
+        PackageData.requireUnused(view.options().dataDir());
+        return view.withOrigin(origins.fresh(view));
     }
 
     Decision decide(ClusterView view) {
@@ -139,6 +143,10 @@ final class ClusterJoiner implements AutoCloseable {
         }
         dependencies.confirm(unprobed, observer.log());
         ClusterView view = bootstrap.observe(unprobed);
+        if (view.mayFound()) {
+            // This precedes the offer, with which the other nodes could found a cluster without this node.
+            PackageData.requireUnused(view.options().dataDir());
+        }
         return hasLostData(view) ? Optional.empty() : bootstrap.prepare(view);
     }
 
