@@ -63,9 +63,9 @@ public record EtcdEnvironment(List<String> lines) {
                 "ETCD_LISTEN_PEER_URLS=" + view.urls().peer(view.listenAddress()),
                 "ETCD_ADVERTISE_CLIENT_URLS=" + view.urls().client(view.address()),
                 "ETCD_INITIAL_ADVERTISE_PEER_URLS=" + view.peerUrl());
+        // An empty variable can be this tool's previous output, which hides the user's value.
         Stream<String> noDiscovery = DISCOVERY.stream()
-                .filter(name ->
-                        !view.options().variables().getOrDefault(name, "").isEmpty())
+                .filter(view.options().variables()::containsKey)
                 .map(name -> name + "=");
         return Stream.concat(identity, noDiscovery);
     }
