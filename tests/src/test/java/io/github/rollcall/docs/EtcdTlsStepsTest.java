@@ -64,7 +64,7 @@ class EtcdTlsStepsTest {
                         .contains("client port is open and unencrypted", "peer port is open and unencrypted");
                 awaitHealth(node, size);
             }
-            assertThat(check(first).with("warning"))
+            assertThat(check(first).with("failed"))
                     .filteredOn(row -> row.check().equals("etcd variables"))
                     .hasSize(2);
             assertThat(first.etcd().get("/kept"))
@@ -146,12 +146,9 @@ class EtcdTlsStepsTest {
         return CheckReport.of(tool(node, "--check", "--json").run());
     }
 
-    /** In this process, the defaults of the two options would come from the test's own environment. */
     private InProcess tool(Node node, String... args) {
         Map<String, String> file = files.get(node);
-        InProcess tool = node.tool(args)
-                .args("--client-scheme", file.getOrDefault("ETCD_CLIENT_SCHEME", "http"))
-                .args("--peer-scheme", file.getOrDefault("ETCD_PEER_SCHEME", "http"));
+        InProcess tool = node.tool(args);
         for (Map.Entry<String, String> variable : file.entrySet()) {
             tool = tool.env(variable.getKey(), variable.getValue());
         }

@@ -246,9 +246,6 @@ class BrokenSettingsTest {
         Stream.of(mistakes).forEach(line -> assign(variables, line));
         List<String> options = new ArrayList<>(lab.plainOptions(dataDir));
         options.addAll(List.of(variables.get(OPTIONS).split(" ", -1)));
-        // The parser reads these two variables from the process, so a tool in this process needs the options.
-        options.add("--client-scheme=" + variables.get("ETCD_CLIENT_SCHEME"));
-        options.add("--peer-scheme=" + variables.get("ETCD_PEER_SCHEME"));
         InProcess tool = command.on(metadata).args("--startup-patience", "0s");
         for (Map.Entry<String, String> variable : variables.entrySet()) {
             tool = tool.env(variable.getKey(), variable.getValue());

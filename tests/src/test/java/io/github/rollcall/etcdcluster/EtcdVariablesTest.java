@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.harness.ToolRunner;
-import io.github.rollcall.install.boot.Runbook;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -22,24 +21,32 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EtcdVariablesTest extends ClusterScene {
     @ParameterizedTest
     @CsvSource({
-        "ETCD_CLIENT_CERT_AUTH=true,                       client, ETCD_CLIENT_SCHEME=https",
-        "ETCD_CERT_FILE=node.pem,                          client, ETCD_CLIENT_SCHEME=https",
-        "ETCD_LISTEN_CLIENT_URLS=https://0.0.0.0:2379,     client, ETCD_CLIENT_SCHEME=https",
-        "ETCD_PEER_AUTO_TLS=1,                             peer,   ETCD_PEER_SCHEME=https",
-        "ETCD_INITIAL_ADVERTISE_PEER_URLS=https://a:2380,  peer,   ETCD_PEER_SCHEME=https"
+        "ETCD_CERT_FILE=node.pem,                          client, ETCD_CLIENT_SCHEME",
+        "ETCD_AUTO_TLS=true,                               client, ETCD_CLIENT_SCHEME",
+        "ETCD_LISTEN_CLIENT_URLS=https://0.0.0.0:2379,     client, ETCD_CLIENT_SCHEME",
+        "ETCD_PEER_AUTO_TLS=1,                             peer,   ETCD_PEER_SCHEME",
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS=https://a:2380,  peer,   ETCD_PEER_SCHEME"
     })
-    void tlsSettingsWithoutTheSchemeLeaveThePortOpen(String line, String port, String setting) throws IOException {
+    void aPortThatStaysOpenFailsTheCheckUntilItHasAScheme(String line, String port, String variable) {
+        assertThat(conflicts(line)).noneMatch(finding -> finding.detail().contains("unencrypted"));
+        dataOf(1, started(1, A));
+
         Finding open = conflicts(line).get(0);
 
-        assertThat(open.result()).isEqualTo(Finding.Result.WARNING);
+        assertThat(open.exit()).isEqualTo(78);
         assertThat(open.detail()).contains(port + " port is open and unencrypted", line.split("=", 2)[0]);
-        assertThat(open.remedy()).endsWith(Runbooks.VARIABLES);
-        new Runbook("etcd-aws-cluster-reference.md", "etcd's own variables").says(setting);
+        assertThat(open.remedy()).contains(Runbooks.TLS, variable + "=http");
+        assertThat(conflicts(line, variable + "=http").get(0).result()).isEqualTo(Finding.Result.WARNING);
+        assertThat(conflicts(line, variable + "=https"))
+                .noneMatch(finding -> finding.detail().contains("unencrypted"));
+    }
 
-        options("--" + port + "-scheme", "https");
-        assertThat(conflicts(line)).noneMatch(finding -> finding.detail().contains("unencrypted"));
-        options(port.equals("peer") ? "--client-scheme" : "--peer-scheme", "https");
-        assertThat(conflicts(line)).contains(open);
+    @Test
+    void aTlsSettingWithoutACertificateCausesAWarning() {
+        assertThat(conflicts("ETCD_CLIENT_CERT_AUTH=true")).singleElement().satisfies(finding -> {
+            assertThat(finding.result()).isEqualTo(Finding.Result.WARNING);
+            assertThat(finding.detail()).contains("client port is open and unencrypted");
+        });
     }
 
     @ParameterizedTest
@@ -78,9 +85,11 @@ class EtcdVariablesTest extends ClusterScene {
 
     @ParameterizedTest
     @ValueSource(strings = {"ETCD_DISCOVERY", "ETCD_DISCOVERY_SRV", "ETCD_DISCOVERY_ENDPOINTS", "ETCD_DISCOVERY_TOKEN"})
-    void aDiscoveryVariableIsEmptiedOnlyIfItHasAValue(String name) {
-        assertThat(conflicts(name + "=")).isEmpty();
+    void aDiscoveryVariableIsEmptiedWheneverItIsSet(String name) {
+        assertThat(conflicts()).isEmpty();
         assertThat(EtcdEnvironment.ofFounder(view(A), list(A)).lines()).noneMatch(line -> line.contains("DISCOVERY"));
+        assertThat(conflicts(name + "=")).isEmpty();
+        assertThat(EtcdEnvironment.ofFounder(view(A), list(A)).lines()).contains(name + "=");
 
         assertThat(conflicts(name + "=secret"))
                 .singleElement()
@@ -114,12 +123,9 @@ class EtcdVariablesTest extends ClusterScene {
         String[] lines = Files.readAllLines(ToolRunner.root().resolve("docs/guides/etcd-cluster.md")).stream()
                 .filter(line -> line.matches("ETCD_[A-Z_]+=.*"))
                 .toArray(String[]::new);
-        assertThat(lines).contains("ETCD_CLIENT_SCHEME=https", "ETCD_PEER_SCHEME=https");
-        assertThat(conflicts(lines)).hasSize(2);
-
-        options("--client-scheme", "https", "--peer-scheme", "https");
 
         assertThat(conflicts(lines)).isEmpty();
+        assertThat(view(A).urls()).isEqualTo(options.urls("https", "https"));
     }
 
     private List<Finding> conflicts(String... lines) {

@@ -171,7 +171,7 @@ class FoundingRulesTest extends ClusterScene {
     @Test
     void aFollowerNeedsTwoEqualObservationsInOneAttempt() {
         List<EtcdMember> founders = Stream.of(A, B)
-                .map(id -> List.of(options.urls().peer(address(id))))
+                .map(id -> List.of(options.urls("http", "http").peer(address(id))))
                 .map(urls -> new EtcdMember(EtcdMembership.foundingId(urls, TOKEN), "", urls, List.of(), false))
                 .toList();
         memberAt(

@@ -11,6 +11,7 @@ import io.github.rollcall.tool.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,7 +96,7 @@ class ImageUserTest {
 
         @Override
         public Integer call() {
-            System.out.println(options.urls());
+            System.out.println(new SchemeRules(options, DataDirectory.NO_DATA, List.of()).urls());
             System.out.println(options.group());
             return 0;
         }

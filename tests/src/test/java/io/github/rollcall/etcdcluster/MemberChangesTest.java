@@ -69,7 +69,7 @@ class MemberChangesTest extends ClusterScene {
                     "--peer-port",
                     "" + Ports.next());
             // EC2 does not know the instance of this member, so it would be removed.
-            client.cluster().add(options.urls().peer("127.0.0.9"), true);
+            client.cluster().add(options.urls("http", "http").peer("127.0.0.9"), true);
             ScalingGroupReader paused = new ScalingGroupReader(
                     () -> {
                         clock.sleep(Duration.ofSeconds(63));

@@ -41,6 +41,12 @@ final class BootstrapRules {
                 return new Wait("no member responds at " + endpoint.who() + ", which --endpoints names");
             }
         }
+        if (view.options().scheme(EtcdPort.CLIENT).isEmpty()
+                && EtcdPort.CLIENT.isAutomatic(view.options().variables())) {
+            return Refuse.withRemedy(
+                    "ETCD_AUTO_TLS is set, but this tool cannot verify its self-signed certificates, so no node could join later",
+                    "set ETCD_CERT_FILE and ETCD_KEY_FILE, or set ETCD_CLIENT_SCHEME=http for an open and unencrypted port");
+        }
         List<ProbeResult> founders = view.found(Kind.BOOTSTRAPPING);
         return founders.isEmpty() ? foundWithGroup() : follow(founders);
     }

@@ -51,6 +51,11 @@ record ClusterObserver(
         return new ClusterView(me.id(), address, DataDirectory.NO_DATA, noGroup(), options, List.of());
     }
 
+    /** Returns the result of {@link #local} with what the disk tells. */
+    ClusterView withData(ClusterView local) {
+        return new ClusterView(local.id(), local.address(), data(), local.group(), options, List.of());
+    }
+
     /** Prefers IPv4, as EC2 does. */
     private String ownAddress() {
         return me.privateIp() != null ? me.privateIp() : me.ipv6();
@@ -109,8 +114,30 @@ record ClusterObserver(
 
     /** What the group's etcds tell, in addition. @param ownOffer a peer URL at which this process publishes its offer, or null */
     ClusterView probed(ClusterView known, String ownOffer) {
+        boolean isOffering = ownOffer != null;
+        List<ProbeResult> found = probeGroup(known, isOffering);
+        ClusterView view = known.withUrls(schemes(known, found, isOffering));
+        return completed(view, view.urls().equals(known.urls()) ? found : probeGroup(view, isOffering), isOffering);
+    }
+
+    private List<ProbeResult> probeGroup(ClusterView known, boolean isOffering) {
+        return prober.probe(places(known), isOffering ? known.peerUrl() : null);
+    }
+
+    /** A port that is probed with the wrong scheme lists no members, so the other schemes are tried after such responses. */
+    private EtcdUrls schemes(ClusterView known, List<ProbeResult> found, boolean isOffering) {
+        EtcdUrls other = SchemeRules.alternative(options, known.urls());
+        boolean mayHaveOtherSchemes = !other.equals(known.urls())
+                && listed(found).findAny().isEmpty()
+                && found.stream().anyMatch(probe -> probe.problem() != null);
+        List<ProbeResult> evidence = mayHaveOtherSchemes ? probeGroup(known.withUrls(other), isOffering) : found;
+        return new SchemeRules(options, known.data(), evidence).urls();
+    }
+
+    /** Adds the members that the group's instances or the disk list elsewhere, and EC2's state of their instances. */
+    private ClusterView completed(ClusterView known, List<ProbeResult> ofGroup, boolean isOffering) {
         DataDirectory data = known.data();
-        List<ProbeResult> found = new ArrayList<>(prober.probe(places(known), ownOffer));
+        List<ProbeResult> found = new ArrayList<>(ofGroup);
         List<EtcdMember> onDisk = data.membersOnDisk().members();
         // Members that are no instance of the group, or at other URLs, are seen only in the lists of those that are.
         // This node's own may run at other ports than the options have: its disk knows them.
@@ -120,13 +147,13 @@ record ClusterObserver(
         Stream<EtcdMember> fromDisk = onDisk.stream().filter(m -> probesAll || m.id() == data.memberId());
         Set<String> probed = found.stream().map(ProbeResult::peerUrl).collect(Collectors.toSet());
         List<Place> further = Stream.concat(listed(found), fromDisk)
-                .flatMap(m -> m.peerUrls().stream().filter(probed::add).map(url -> place(m, url)))
+                .flatMap(m -> m.peerUrls().stream().filter(probed::add).map(url -> place(known.urls(), m, url)))
                 .toList();
         // A dead member's address may be another cluster's by now.
         Set<Long> clusters = Stream.concat(
                         Stream.of(0L, data.clusterId()), found.stream().map(ProbeResult::clusterId))
                 .collect(Collectors.toSet());
-        prober.probe(further, ownOffer).stream()
+        prober.probe(further, isOffering ? known.peerUrl() : null).stream()
                 .filter(x -> clusters.contains(x.clusterId()))
                 .forEach(found::add);
         List<EtcdMember> members = Stream.concat(listed(found), onDisk.stream()).toList();
@@ -136,8 +163,8 @@ record ClusterObserver(
                         .anyMatch(m -> !data.isInitialised()
                                 || m.id() == data.memberId() && !m.peerUrls().contains(known.peerUrl()));
         ScalingGroup group =
-                needsMore ? groups.withMembersElsewhere(known.group(), members, options.urls()) : known.group();
-        return new ClusterView(known.id(), known.address(), data, group, options, found, known.origin());
+                needsMore ? groups.withMembersElsewhere(known.group(), members, known.urls()) : known.group();
+        return new ClusterView(known.id(), known.address(), data, group, options, found, known.urls(), known.origin());
     }
 
     private static Stream<EtcdMember> listed(List<ProbeResult> found) {
@@ -145,22 +172,22 @@ record ClusterObserver(
     }
 
     private List<Place> places(ClusterView known) {
-        Stream<Place> own = me == null ? Stream.empty() : Stream.of(place(me.id(), known.address()));
+        Stream<Place> own = me == null ? Stream.empty() : Stream.of(place(known.urls(), me.id(), known.address()));
         Stream<Place> ofGroup = known.group().instances().stream()
                 .filter(i -> i.lifecycle() != null && i.address() != null && !"terminated".equals(i.state()))
-                .map(i -> place(i.id(), i.address()));
+                .map(i -> place(known.urls(), i.id(), i.address()));
         Stream<Place> named = endpoints.stream().map(url -> new Place(url.toString(), url.toString(), ""));
         Map<String, Place> places = new LinkedHashMap<>();
         Stream.of(own, ofGroup, named).flatMap(s -> s).forEach(place -> places.putIfAbsent(place.clientUrl(), place));
         return List.copyOf(places.values());
     }
 
-    private Place place(String who, String address) {
-        return new Place(who, options.urls().client(address), options.urls().peer(address));
+    private static Place place(EtcdUrls urls, String who, String address) {
+        return new Place(who, urls.client(address), urls.peer(address));
     }
 
-    private Place place(EtcdMember m, String peerUrl) {
-        String client = m.hasStarted() ? m.clientUrls().get(0) : options.urls().client(EtcdUrls.address(peerUrl));
+    private static Place place(EtcdUrls urls, EtcdMember m, String peerUrl) {
+        String client = m.hasStarted() ? m.clientUrls().get(0) : urls.client(EtcdUrls.address(peerUrl));
         return new Place(m.label(), client, peerUrl);
     }
 }

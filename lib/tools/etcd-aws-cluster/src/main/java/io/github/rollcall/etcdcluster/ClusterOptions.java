@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** What a node's etcd and its cluster are like, the same on every node of a group but for the folders. Part of a command by {@code @Mixin}. */
@@ -45,15 +46,15 @@ public final class ClusterOptions extends OptionGroup {
     @Option(
             names = "--client-scheme",
             paramLabel = "http|https",
-            defaultValue = "${env:ETCD_CLIENT_SCHEME:-http}",
-            description = "Scheme of client URLs (default: ETCD_CLIENT_SCHEME, else http).")
+            description =
+                    "Scheme of client URLs (default: ETCD_CLIENT_SCHEME, else the cluster's; in a new cluster, https if the port has a certificate).")
     private String clientScheme;
 
     @Option(
             names = "--peer-scheme",
             paramLabel = "http|https",
-            defaultValue = "${env:ETCD_PEER_SCHEME:-http}",
-            description = "Scheme of peer URLs (default: ETCD_PEER_SCHEME, else http).")
+            description =
+                    "Scheme of peer URLs (default: ETCD_PEER_SCHEME, else the cluster's; in a new cluster, https if the port has a certificate).")
     private String peerScheme;
 
     @Option(
@@ -157,8 +158,16 @@ public final class ClusterOptions extends OptionGroup {
         return walDir == null || walDir.toString().isEmpty() ? null : walDir;
     }
 
-    EtcdUrls urls() {
-        return new EtcdUrls(clientScheme, clientPort, peerScheme, peerPort);
+    /** Returns the scheme that the user has chosen for a port. {@link SchemeRules} chooses the others. */
+    Optional<String> scheme(EtcdPort port) {
+        return Optional.ofNullable(port == EtcdPort.CLIENT ? clientScheme : peerScheme)
+                .or(() -> Optional.ofNullable(environment().get(port.schemeVariable()))
+                        .filter(value -> !value.isEmpty()));
+    }
+
+    /** Returns the URLs with these schemes and the configured ports. */
+    EtcdUrls urls(String client, String peer) {
+        return new EtcdUrls(client, clientPort, peer, peerPort);
     }
 
     /** The token where the group has this name, which may be empty where it is not known. */
@@ -172,9 +181,12 @@ public final class ClusterOptions extends OptionGroup {
     }
 
     void checkConnections() {
-        Map.of("--client-scheme", clientScheme, "--peer-scheme", peerScheme)
-                .forEach((option, scheme) ->
-                        check(scheme.matches("https?"), option + " is '" + scheme + "': expected http or https"));
+        for (EtcdPort port : EtcdPort.values()) {
+            scheme(port)
+                    .ifPresent(scheme -> check(
+                            scheme.matches("https?"),
+                            "--" + port + "-scheme is '" + scheme + "': expected http or https"));
+        }
         Map.of("--client-port", clientPort, "--peer-port", peerPort)
                 .forEach((option, port) -> check(
                         port >= 1 && port <= 65_535, option + " is " + port + ": expected a number from 1 to 65535"));
@@ -202,10 +214,13 @@ public final class ClusterOptions extends OptionGroup {
     }
 
     Prober prober(EtcdOptions etcd, Prober.Need need) {
-        PeerTls tls = PeerTls.of(
-                new PemPaths(peerCacert, peerCert, peerKey),
-                peerScheme.equals("https") ? environment() : Map.of(),
-                new PemPaths(etcd.trust(), etcd.certificate(), etcd.key()));
+        PemPaths peer = new PemPaths(peerCacert, peerCert, peerKey);
+        PemPaths client = new PemPaths(etcd.trust(), etcd.certificate(), etcd.key());
+        Optional<String> scheme = scheme(EtcdPort.PEER);
+        PeerTls given =
+                PeerTls.of(peer, scheme.equals(Optional.of(SchemeRules.HTTPS)) ? environment() : Map.of(), client);
+        PeerTls tls =
+                scheme.isPresent() ? given : new PeerTls.OnFirstUse(() -> PeerTls.of(peer, environment(), client));
         return new Prober(etcd, tls, peerTimeout, need);
     }
 }

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
  *
  * @param address where other members reach this instance
  * @param probes what was found of etcd on each instance, this one included, and at each URL of members elsewhere
+ * @param urls the schemes and the ports of this node and of the group's other instances
  * @param origin the data that a new cluster would start with
  */
 record ClusterView(
@@ -30,6 +31,7 @@ record ClusterView(
         ScalingGroup group,
         ClusterOptions options,
         List<ProbeResult> probes,
+        EtcdUrls urls,
         Origin origin) {
     static final Comparator<ProbeResult> BY_APPLIED_INDEX =
             Comparator.comparing(s -> s.status() == null ? 0 : s.status().appliedIndex(), Long::compareUnsigned);
@@ -41,15 +43,27 @@ record ClusterView(
             ScalingGroup group,
             ClusterOptions options,
             List<ProbeResult> probes) {
-        this(id, address, data, group, options, probes, new Origin.Empty());
+        this(
+                id,
+                address,
+                data,
+                group,
+                options,
+                probes,
+                new SchemeRules(options, data, probes).urls(),
+                new Origin.Empty());
     }
 
     ClusterView withOrigin(Origin other) {
-        return new ClusterView(id, address, data, group, options, probes, other);
+        return new ClusterView(id, address, data, group, options, probes, urls, other);
     }
 
     ClusterView withGroup(ScalingGroup other) {
-        return new ClusterView(id, address, data, other, options, probes, origin);
+        return new ClusterView(id, address, data, other, options, probes, urls, origin);
+    }
+
+    ClusterView withUrls(EtcdUrls other) {
+        return new ClusterView(id, address, data, group, options, probes, other, origin);
     }
 
     /** Returns the token that a new cluster with this view's origin would have. */
@@ -105,10 +119,6 @@ record ClusterView(
     boolean mayFound() {
         return !data.isInitialised()
                 && probes.stream().allMatch(p -> p.status() == null && (p.list() == null || isUnstarted(p.list())));
-    }
-
-    EtcdUrls urls() {
-        return options.urls();
     }
 
     String token() {

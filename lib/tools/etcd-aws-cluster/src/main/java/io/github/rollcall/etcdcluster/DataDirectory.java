@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster;
 
 import com.google.protobuf.ByteString;
+import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.internal.DamagedDatabaseException;
@@ -20,6 +21,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -32,14 +34,25 @@ import java.util.stream.Stream;
  * @param clusterId of which cluster; 0 without one
  * @param membersOnDisk its cluster's members as it knew them when it ended; none where that is not to be read
  * @param isOnSystemDisk whether the log is on the disk that the system is on, which no other instance had
+ * @param hasUnreadableMembers whether the members could not be read. A member that has never served can also list none.
  */
 record DataDirectory(
-        boolean isInitialised, long memberId, long clusterId, EtcdMembership membersOnDisk, boolean isOnSystemDisk) {
+        boolean isInitialised,
+        long memberId,
+        long clusterId,
+        EtcdMembership membersOnDisk,
+        boolean isOnSystemDisk,
+        boolean hasUnreadableMembers) {
     /** One that is absent, never used, or emptied, or whose etcd was killed before it began. */
     static final DataDirectory NO_DATA = new DataDirectory(false, 0, 0, new EtcdMembership(0, List.of()), false);
 
     private static final int LARGEST_FIRST_RECORDS = 4096;
     static final String DATABASE = "member/snap/db";
+
+    DataDirectory(
+            boolean isInitialised, long memberId, long clusterId, EtcdMembership members, boolean isOnSystemDisk) {
+        this(isInitialised, memberId, clusterId, members, isOnSystemDisk, false);
+    }
 
     /**
      * Looks at one, also while etcd runs. @param walDir etcd's {@code --wal-dir}, or null for the usual place
@@ -47,14 +60,7 @@ record DataDirectory(
      */
     static DataDirectory read(Path dataDir, Path walDir) {
         DataDirectory data = readWithoutMembers(dataDir, walDir);
-        return data.isInitialised
-                ? new DataDirectory(
-                        true,
-                        data.memberId,
-                        data.clusterId,
-                        membersOnDisk(dataDir, wal(dataDir, walDir), data.clusterId),
-                        data.isOnSystemDisk)
-                : data;
+        return data.isInitialised ? data.withMembers(dataDir, wal(dataDir, walDir)) : data;
     }
 
     /** Like {@link #read}, but leaves {@link #membersOnDisk} empty. Reading the members needs the snapshot and the whole log. */
@@ -83,6 +89,11 @@ record DataDirectory(
         } catch (UncheckedIOException e) {
             throw unreadable(e.getCause(), dataDir, wal);
         }
+    }
+
+    /** A founder, also of a restored cluster, counts as started only after the cluster has had a quorum. */
+    Optional<EtcdMember> startedMember() {
+        return Optional.ofNullable(membersOnDisk.byId(memberId)).filter(EtcdMember::hasStarted);
     }
 
     private static Path wal(Path dataDir, Path walDir) {
@@ -189,16 +200,17 @@ record DataDirectory(
         return id;
     }
 
-    private static EtcdMembership membersOnDisk(Path dataDir, Path wal, long clusterId) {
+    private DataDirectory withMembers(Path dataDir, Path wal) {
         Path db = dataDir.resolve(DATABASE);
         try {
             String json = "[" + String.join(",", MemberDatabase.members(db)) + "]";
-            return RaftFiles.correct(
+            EtcdMembership members = RaftFiles.correct(
                     EtcdMembership.ofPeer(Long.toHexString(clusterId), json), db.getParent(), logFiles(wal));
+            return new DataDirectory(true, memberId, clusterId, members, isOnSystemDisk);
         } catch (IOException | DamagedDatabaseException | RuntimeException notRead) {
             // What the other members list is asked first; this is for where none answers.
             Log.of(db.toString()).trace(notRead);
-            return new EtcdMembership(clusterId, List.of());
+            return new DataDirectory(true, memberId, clusterId, membersOnDisk, isOnSystemDisk, true);
         }
     }
 }

@@ -94,7 +94,8 @@ final class DependencyRules {
      */
     void confirm(ClusterView view, DecisionLog log) {
         for (Failure failure : failures) {
-            if (startedMember(view.data())
+            if (view.data()
+                    .startedMember()
                     .filter(member -> member.name().equals(view.id()))
                     .isEmpty()) {
                 throw firstFailure();
@@ -126,14 +127,9 @@ final class DependencyRules {
 
     private Optional<EtcdMember> memberOnDisk() {
         try {
-            return startedMember(disk.get());
+            return disk.get().startedMember();
         } catch (RollcallException unusable) {
             return Optional.empty();
         }
-    }
-
-    /** A founder, also of a restored cluster, counts as started only after the cluster has had a quorum. */
-    private static Optional<EtcdMember> startedMember(DataDirectory data) {
-        return Optional.ofNullable(data.membersOnDisk().byId(data.memberId())).filter(EtcdMember::hasStarted);
     }
 }

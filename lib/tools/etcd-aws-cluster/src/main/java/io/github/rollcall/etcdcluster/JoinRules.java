@@ -9,6 +9,8 @@ import io.github.rollcall.etcdcluster.internal.start.Decision.Refuse;
 import io.github.rollcall.etcdcluster.internal.start.Decision.Wait;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -62,7 +64,20 @@ final class JoinRules {
                     "use --peer-scheme " + theirs + " on this node. To change the scheme of the cluster, follow "
                             + Runbooks.TLS);
         }
-        return me == null ? notListed() : replace(me);
+        return missingCertificate().orElseGet(() -> me == null ? notListed() : replace(me));
+    }
+
+    /** A node that took https from the cluster would be added, and its etcd would then not start. */
+    private Optional<Decision> missingCertificate() {
+        return Stream.of(EtcdPort.values())
+                .filter(port -> port.scheme(view.urls()).equals(SchemeRules.HTTPS))
+                .filter(port -> view.options().scheme(port).isEmpty()
+                        && !port.asksForTls(view.options().variables()))
+                .findFirst()
+                .map(port -> Refuse.withRemedy(
+                        "the members' " + port + " URLs use https, but " + port.certificateVariable() + " is not set",
+                        "give this node the same TLS variables as the members. If etcd gets its certificate from a flag, set "
+                                + port.schemeVariable() + "=https"));
     }
 
     private Decision rejoin(String reason) {

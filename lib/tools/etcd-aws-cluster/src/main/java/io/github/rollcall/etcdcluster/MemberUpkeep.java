@@ -60,10 +60,22 @@ public final class MemberUpkeep implements AutoCloseable {
         prober = service.options().prober(service.etcd());
     }
 
-    /** Returns the client URL of this node's etcd, without calling AWS or etcd. */
+    /**
+     * Returns the client URL of this node's etcd. AWS and etcd are called only if the node has a certificate, has no scheme and has
+     * not served yet. It can then be about to join a cluster without TLS.
+     */
     public URI localClientUrl() {
-        ClusterView local = service.observer(prober, Purpose.OWN_MEMBER).local();
-        return URI.create(local.urls().client(local.address()));
+        return observing(Purpose.OWN_MEMBER, observer -> {
+            ClusterView view = observer.local();
+            if (service.options().scheme(EtcdPort.CLIENT).isEmpty()) {
+                view = observer.withData(view);
+                if (view.data().startedMember().isEmpty()
+                        && EtcdPort.CLIENT.asksForTls(service.options().variables())) {
+                    view = view.withUrls(observer.observe().urls());
+                }
+            }
+            return URI.create(view.urls().client(view.address()));
+        });
     }
 
     /** Returns true if this node's data directory holds a member's data. */

@@ -9,6 +9,9 @@
  *       {@code DependencyRules}. Tested by {@code DependencyRulesTest}, {@code BrokenSettingsTest}.
  *   <li>A cluster is founded only after every instance confirms that it has no data: {@code BootstrapRules}. Tested by
  *       {@code BootstrapRulesTest}.
+ *   <li>No cluster is founded beside the keys of Debian's etcd: {@code PackageData}. Tested by {@code PackageDataTest}.
+ *   <li>An existing cluster never changes its scheme unasked: {@code SchemeRules}. Tested by {@code SchemeRulesTest},
+ *       {@code DefaultSchemeTest}.
  *   <li>A leftover {@code ETCD_FORCE_NEW_CLUSTER} does not remove a working quorum: {@code ForcedStartRules}. Tested by
  *       {@code ForcedStartRulesTest}.
  *   <li>Founders agree on one cluster, and restore nothing while a former member may serve: {@code Bootstrap},

@@ -63,6 +63,24 @@ public sealed interface PeerTls {
         }
     }
 
+    /** Reads the files only when a peer URL has the https scheme, so that a cluster without TLS does not depend on them. */
+    final class OnFirstUse implements PeerTls {
+        private final Supplier<PeerTls> source;
+        private @Nullable PeerTls settings;
+
+        public OnFirstUse(Supplier<PeerTls> source) {
+            this.source = source;
+        }
+
+        @Override
+        public synchronized void apply(HttpsURLConnection connection) {
+            if (settings == null) {
+                settings = source.get();
+            }
+            settings.apply(connection);
+        }
+    }
+
     /**
      * Chooses the settings. The peer options take precedence over etcd's variables, and those over the client options.
      *
