@@ -44,7 +44,7 @@ import software.amazon.awssdk.services.s3.S3Client;
         description = {
             "%nStart it from the same crontab on every node. The master, which is the first healthy node in alphabetical"
                     + " order, runs COMMAND and exits with its code. All other nodes exit with 1.",
-            "Warning: put |, > and ; inside sh -c '...'. Otherwise the rest of the line runs on every node, and gets no output.",
+            "Put a line with |, > or ; in quotes, and bash runs it. Otherwise the rest of the line runs on every node.",
             "Put --check and --explain before the type. After COMMAND they can be its arguments, and the job runs.",
             "The second form inspects and controls jobs. See 'clustercron jobs --help'.%n"
         },
@@ -52,16 +52,17 @@ import software.amazon.awssdk.services.s3.S3Client;
         exitCodeList = {
             "0:this node is the master, and there is no COMMAND",
             "COMMAND's:this node ran COMMAND; 127 not found, 126 not executable, 128+n killed by signal n",
+            "124:COMMAND timed out; see --timeout-exit-code",
             "1:not this node's turn: it is not the master, the slot is taken, an earlier run is going, or the job is paused; see --skip-exit-code",
             "64, 65:invalid option; malformed clustercron.ini",
             "69, 75:AWS, etcd or the metadata service is unreachable; throttled or too late",
             "70:internal error",
-            "77, 78:access denied; no such load balancer, group or bucket, or invalid configuration",
+            "77, 78:access denied; no such load balancer, group or bucket, invalid configuration, or lost output",
             "143, 130, 129:a signal arrived before COMMAND started; see --stop-exit-code"
         },
         footer = {
             "  clustercron --job backup --slot 1d --store s3://jobs/cron asg self ./backup",
-            "  clustercron elb web sh -c './dump > /backup/db && gzip -f /backup/db'",
+            "  clustercron elb web 'pg_dump app | gzip > db.gz'",
             "  clustercron --check elb web ./backup",
             "  clustercron jobs --store s3://jobs/cron"
         })
@@ -213,11 +214,14 @@ class ClusterCron extends Tool {
     @Command(
             name = "pause",
             header = "Stops all nodes from starting a job. A run that is going continues.",
-            description = "%nUse the job's --store or etcd variables. With another store, the job keeps running.%n")
+            description = "%nUse the job's --store or etcd variables.%n")
     static class Pause extends OfJob {
+        @Option(names = "--new", description = "Accept a job that has not run in this store yet.")
+        private boolean isNew;
+
         @Override
         int run(JobCommands commands) {
-            return commands.pause(job);
+            return isNew ? commands.pauseNew(job) : commands.pause(job);
         }
     }
 

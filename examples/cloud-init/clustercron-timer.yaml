@@ -8,15 +8,9 @@ write_files:
   - path: /etc/default/clustercron-digest
     content: |
       CLUSTERCRON_STORE=s3://BUCKET/PREFIX
-      CLUSTERCRON_OPTIONS=--slot 1h --grace 2m
+      CLUSTERCRON_OPTIONS=--slot 1h
       CLUSTERCRON_FLEET=asg self
       CLUSTERCRON_COMMAND=/usr/local/bin/digest
-  # Without a user, the job has no HOME and starts in /. The name sorts before override.conf, so systemctl edit can set another user.
-  - path: /etc/systemd/system/clustercron@digest.service.d/10-user.conf
-    content: |
-      [Service]
-      User=root
-      WorkingDirectory=~
   # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.
   - path: /var/lib/cloud/scripts/per-boot/rollcall-clustercron
     permissions: '0755'

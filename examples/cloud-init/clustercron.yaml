@@ -11,7 +11,7 @@ write_files:
       PATH=/usr/local/bin:/usr/bin:/bin
       ETCDCTL_ENDPOINTS=http://etcd.example.com:2379
       # This job logs to syslog. If the host can send mail, remove -v -s, so that cron mails a failure.
-      0 * * * *   root   clustercron -v -s --slot 1h --grace 2m --job digest elb web /usr/local/bin/digest
+      0 * * * *   root   clustercron -v -s --slot 1h --job digest elb web /usr/local/bin/digest
   # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.
   - path: /var/lib/cloud/scripts/per-boot/rollcall-clustercron
     permissions: '0755'

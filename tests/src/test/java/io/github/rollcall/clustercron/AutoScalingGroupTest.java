@@ -68,17 +68,17 @@ class AutoScalingGroupTest {
 
     @Test
     void aSlotOfAboutAMonthIsReportedWithoutVerbose() {
-        assertThat(run(group.master(), "--explain", "--slot=30d", "asg", "self", "true")
+        assertThat(run(group.master(), "--explain", "--job=a", "--slot=30d", "asg", "self", "true")
                         .err())
                 .contains("use --slot 1mo");
-        assertThat(run(group.master(), "--explain", "--slot=1mo", "asg", "self", "true")
+        assertThat(run(group.master(), "--explain", "--job=a", "--slot=1mo", "asg", "self", "true")
                         .err())
                 .isEmpty();
     }
 
     @Test
     void aSlotOfFourWeeksIsNoMistake() {
-        assertThat(run(group.master(), "--explain", "--slot=28d", "asg", "self", "true")
+        assertThat(run(group.master(), "--explain", "--job=a", "--slot=28d", "asg", "self", "true")
                         .err())
                 .isEmpty();
     }

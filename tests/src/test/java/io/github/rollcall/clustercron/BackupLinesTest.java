@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands that the manual gives for a compressed dump. {@link CrontabsTest} passes the same lines through cron. */
 class BackupLinesTest {
-    private static final Pattern COMMAND = Pattern.compile("\\b(?:sh|bash -o pipefail) -c '[^']*dump[^`\n]*");
+    private static final Pattern COMMAND = Pattern.compile("(?<=[ `])'[^' ]*dump[^'\n]*'");
 
     @TempDir
     private Path folder;
@@ -40,19 +40,18 @@ class BackupLinesTest {
     private void verify(String text) throws IOException {
         List<String> commands = COMMAND.matcher(text)
                 .results()
-                .map(found -> found.group().replace("/backup/", folder + "/"))
+                .map(found -> found.group().replaceAll("(?<= )(/backup/|(?=db\\.gz))", folder + "/"))
                 .toList();
         assertThat(commands).isNotEmpty();
         Programs.write(folder.resolve("dump"), "#!/bin/sh\necho $1\n[ $1 = complete ]\n");
         for (String command : commands) {
             InProcess.Run complete = run(command, "complete");
-            InProcess.Run partial = run(command, "partial");
-
             assertThat(complete.exit()).as("%s", complete).isZero();
-            assertThat(partial.exit()).as("%s", partial).isEqualTo(1);
             try (InputStream archive = new GZIPInputStream(Files.newInputStream(folder.resolve("db.gz")))) {
                 assertThat(archive).asString(UTF_8).as(command).isEqualTo("complete\n");
             }
+            InProcess.Run partial = run(command, "partial");
+            assertThat(partial.exit()).as("%s", partial).isEqualTo(1);
             Files.delete(folder.resolve("db.gz"));
         }
     }

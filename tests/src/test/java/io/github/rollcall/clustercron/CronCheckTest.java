@@ -11,9 +11,7 @@ import io.github.rollcall.harness.IamRequest;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
-import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.S3Proxy;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -108,41 +106,18 @@ class CronCheckTest {
     }
 
     @Test
-    void aDerivedNameIsAWarningThatNamesTheJobWithTheSameSlots() {
-        S3StoreTest.S3.createBucket(request -> request.bucket(bucket));
-        InProcess slots =
-                Workers.on(group.master(), iam.url()).args("--store=s3://" + bucket + "/cron", "--slot=438000h");
-        String[] job = {"asg", "self", "true"};
-
-        CheckReport report =
-                CheckReport.of(slots.args("--check", "--json").args(job).run());
-
-        assertThat(report.exit()).isZero();
-        assertThat(report.row("job name").result()).isEqualTo("warning");
-        String name = report.row("job name").remedy().replaceFirst(".*add --job (true-\\w+);.*", "$1");
-        InProcess named = slots.args("--job", name);
-        assertThat(CheckReport.of(named.args("--check", "--json").args(job).run())
-                        .checks())
-                .noneMatch(row -> row.check().equals("job name"));
-        assertThat(slots.args(job).run().exit()).isZero();
-        assertThat(named.args(job).run().exit()).as("the slot is used").isOne();
-        assertThat(check(group.master(), "asg self true").run().out()).doesNotContain("job name");
-    }
-
-    @Test
     void aGroupWithoutGraceIsAWarningOfTheCheckAndCausesNoMail() {
         S3StoreTest.S3.createBucket(request -> request.bucket(bucket));
         String slots = "--store=s3://" + bucket + "/cron --job=report --slot=1h ";
 
-        for (String line : List.of("asg self true", "asg self", slots + "asg " + group.name() + " true")) {
+        for (String line : List.of("asg self true", "asg self", slots + "--grace=none asg " + group.name() + " true")) {
             CheckReport report = CheckReport.of(check(group.master(), line).run());
 
             assertThat(report.exit()).isZero();
             assertThat(report.row("--grace").result()).isEqualTo("warning");
-            assertThat(report.row("--grace").remedy()).contains("--grace");
             assertThat(report.row("--grace").remedy().contains("--slot")).isEqualTo(!line.startsWith(slots));
         }
-        for (String line : List.of(slots + "--grace=2m asg self true", "elb " + moto.classic() + " true")) {
+        for (String line : List.of(slots + "asg self true", "elb " + moto.classic() + " true")) {
             assertThat(check(group.master(), line).run().out())
                     .contains("membership")
                     .doesNotContain("--grace");
@@ -152,50 +127,6 @@ class CronCheckTest {
                 .run();
         assertThat(job.exit()).isZero();
         assertThat(job.out() + job.err()).isEmpty();
-    }
-
-    @Test
-    void aDerivedNameThatMayContainASecretIsNotShown() {
-        CheckReport report = CheckReport.of(
-                check(group.master(), "--store=s3://" + bucket + "/cron --slot=1h asg self KEY=a/secret true")
-                        .env("CLUSTERCRON_COMMAND", "KEY=a/secret true")
-                        .run());
-
-        assertThat(report.row("job name").remedy()).contains("clustercron jobs").doesNotContain("secret");
-    }
-
-    @Test
-    void aUnitWithoutAHomeIsAWarning() {
-        InProcess inUnit = check(group.master(), "asg self true").env("INVOCATION_ID", "1");
-
-        CheckReport report = CheckReport.of(inUnit.env("HOME", null).run());
-
-        assertThat(report.exit()).isZero();
-        assertThat(report.row("HOME").result()).isEqualTo("warning");
-        assertThat(report.row("HOME").remedy()).contains("User= can change where an existing job writes");
-        assertThat(CheckReport.of(inUnit.env("HOME", "/root").run()).with("warning"))
-                .extracting(CheckReport.Row::check)
-                .doesNotContain("HOME");
-    }
-
-    @Test
-    void theCheckAndTheRunWarnIfTheTextOfAScriptSplitsTheLine() throws IOException {
-        Programs.write(folder.resolve("dump"), "#!/bin/sh\necho $1\n");
-        String line = folder.resolve("dump") + " db; TZ=UTC touch " + folder.resolve("ran");
-
-        CheckReport report = CheckReport.of(check(group.master(), "asg self " + line)
-                .env("CLUSTERCRON_COMMAND", line)
-                .run());
-        InProcess.Run run = Workers.on(group.master(), iam.url())
-                .args(("-v asg self " + line).split(" "))
-                .env("CLUSTERCRON_COMMAND", line)
-                .run();
-
-        assertThat(report.exit()).isZero();
-        assertThat(report.with("warning")).extracting(CheckReport.Row::remedy).contains("write sh -c 'COMMAND'");
-        assertThat(run.exit()).isZero();
-        assertThat(run.err()).contains("only because of the text of the script", "write sh -c 'COMMAND'");
-        assertThat(folder.resolve("ran")).exists();
     }
 
     @Test
@@ -210,21 +141,6 @@ class CronCheckTest {
 
             assertThat(row.result()).isEqualTo("warning");
             assertThat(row.remedy()).isEqualTo("if that is not intended, change AWS_REGION to us-east-1");
-        }
-    }
-
-    @Test
-    void theOutputIsReportedOnlyIfItIsDiscarded() {
-        CheckReport.Row row =
-                CheckReport.of(check(group.master(), "asg self true").run()).row("output");
-
-        assertThat(row.result()).isEqualTo("ok");
-        assertThat(row.detail()).contains("output is discarded", "sh -c");
-        for (String options : List.of("-o asg self true", "asg self")) {
-            assertThat(CheckReport.of(check(group.master(), options).run()).with("ok"))
-                    .extracting(CheckReport.Row::check)
-                    .contains("membership")
-                    .doesNotContain("output");
         }
     }
 
@@ -252,7 +168,7 @@ class CronCheckTest {
     void everyProblemIsReportedInOneRun() {
         CheckReport report = CheckReport.of(check(
                         "i-0123",
-                        "--store s3://no-such-bucket --slot 30d --expect-every 2h --ping http://127.0.0.1:9/a asg "
+                        "--store s3://no-such-bucket --job a --slot 30d --expect-every 2h --ping http://127.0.0.1:9/a asg "
                                 + group.name() + " no-such-command")
                 .env("TZ", "CET-1")
                 .run());

@@ -12,17 +12,12 @@ import io.github.rollcall.clustercron.internal.run.RunListener;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.tool.Tool;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.Command;
@@ -62,112 +57,28 @@ class CronJobTest {
         return new CronJob(ThrottledFleetTest.options(line.split(" ")));
     }
 
-    private static CronJob unnamed(String program) {
-        return new CronJob(ThrottledFleetTest.options("--slot", "1d", "elb", "web", program));
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "PGPASSWORD=secret | PGPASSWORD | false",
-                "PGPASSWORD=sec/ret | PGPASSWORD | false",
-                "/usr/bin/dump -p sec/ret | dump | false",
-                "dump\t-p\tsecret | dump | false",
-                "dump\u00a0secret | dump | false",
-                "FOLDER/my app/run -p secret | my | false",
-                "FOLDER/missing/dump | dump | true",
-                "FOLDER/my app/missing | missing | true",
-                "FOLDER/my app/a=b c | a=b c | true"
-            })
-    void theDefaultNameLeavesOutTextForAShell(String word, String name, boolean isPath, @TempDir Path folder)
-            throws IOException {
-        Files.createFile(Files.createDirectory(folder.resolve("my app")).resolve("a=b c"));
-
-        CronJob job = unnamed(word.replace("FOLDER", folder.toString()));
-
-        assertThat(job.name()).matches(name + "-\\p{XDigit}+");
-        assertThat(job.shellText().isEmpty()).isEqualTo(isPath);
-    }
-
-    @Test
-    void aJobDoesNotStartUnderAShortenedNameIfItsProgramAppears(@TempDir Path folder) throws IOException {
-        Path program = folder.resolve("my job");
-        CronJob early = unnamed(program.toString());
-
-        Files.createFile(program);
-
-        assertThat(early.name()).isEqualTo(unnamed(program.toString()).name().replace("my job-", "my-"));
-        assertThat(early.shellText()).isPresent();
-    }
-
-    @Test
-    void aLineThatAShellRunsKeepsItsName() {
-        WithVariables tool = new WithVariables();
-        InProcess.of(() -> tool)
-                .env("CLUSTERCRON_COMMAND", "A=b true")
-                .args("--slot", "1d", "elb", "web", "A=b", "true")
-                .run();
-
-        assertThat(tool.job.name()).startsWith("A=b-");
-        assertThat(tool.job.shellText()).isEmpty();
-    }
-
     @Test
     void invalidOptionsAreRefused() {
         assertThatThrownBy(() -> job("--no-overlap elb web true")).hasMessageContaining("requires --job");
     }
 
-    /** Nodes of different versions share their slots only if they derive the same name. */
     @Test
-    void theDefaultNameIsThatOfEarlierReleases() {
-        assertThat(job("--slot=1h elb web /usr/local/bin/report daily").name()).isEqualTo("report-c29fe570a70a");
-        assertThat(job("--slot=1h --job=report elb web true").name()).isEqualTo("report");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "--slot=60m elb web report a,            true",
-        "--slot=1h --retries=1 elb web report a, true",
-        "--slot=2h elb web report a,             false",
-        "--slot=1h alb web report a,             false",
-        "--slot=1h elb api report a,             false",
-        "--slot=1h elb web report b,             false"
-    })
-    void theDefaultNameDependsOnTheSlotTheFleetAndTheCommand(String line, boolean isSame) {
-        String name = job(line).name();
-
-        assertThat(name).startsWith("report-");
-        assertThat(name.equals(job("--slot=1h elb web report a").name())).isEqualTo(isSame);
-    }
-
-    @Test
-    void byDefaultTheCommandRunsOnceWithoutALimitOrOutput() {
+    void byDefaultTheCommandRunsOnceWithoutALimit() {
         assertThat(job("elb web report a").commandSettings())
                 .isEqualTo(new CommandSettings(
-                        List.of("report", "a"),
-                        Set.of(),
-                        Optional.empty(),
-                        OptionalInt.empty(),
-                        0,
-                        Duration.ofSeconds(10)));
+                        List.of("report", "a"), Set.of(), Optional.empty(), 124, 0, Duration.ofSeconds(10)));
     }
 
     @Test
     void theLimitsReachTheCommand() {
-        assertThat(job("--timeout=PT1H --timeout-exit-code=124 --retries=2 --retry-delay=PT3S elb web report")
+        assertThat(job("--timeout=PT1H --timeout-exit-code=0 --retries=2 --retry-delay=PT3S elb web report")
                         .commandSettings())
                 .isEqualTo(new CommandSettings(
-                        List.of("report"),
-                        Set.of(),
-                        Optional.of(Duration.ofHours(1)),
-                        OptionalInt.of(124),
-                        2,
-                        Duration.ofSeconds(3)));
+                        List.of("report"), Set.of(), Optional.of(Duration.ofHours(1)), 0, 2, Duration.ofSeconds(3)));
     }
 
     @ParameterizedTest
-    @CsvSource({"--output, SHOW_OUTPUT", "--keep-output, KEEP_OUTPUT", "--no-overlap, EXCLUSIVE"})
+    @CsvSource({"--keep-output, KEEP_OUTPUT", "--no-overlap, EXCLUSIVE"})
     void eachFlagSelectsOnlyItsFeature(String flag, Feature feature) {
         CronJob job = job(flag + " --job=a elb web true");
 
@@ -204,16 +115,6 @@ class CronJobTest {
                         .recording()
                         .expectation())
                 .isEqualTo(new Expectation.Every(Duration.ofHours(2)));
-    }
-
-    @Test
-    void onlyTheHistoryOfAnUnnamedJobExpires() {
-        assertThat(job("--slot=PT1H elb web true").historyRetention())
-                .contains(Duration.ofDays(7).plusHours(2));
-        assertThat(job("--slot=PT1H --job=a elb web").historyRetention()).isEmpty();
-        assertThat(job("--slot=PT1H --expect-every=PT2H elb web true").historyRetention())
-                .isEmpty();
-        assertThat(job("elb web true").historyRetention()).isEmpty();
     }
 
     @ParameterizedTest
@@ -260,11 +161,18 @@ class CronJobTest {
         assertThat(log).contains(variable, "no ping is sent");
     }
 
-    @Test
-    void aShellRunsTheTimersLineIfItHasShellSyntax() {
-        assertThat(job("CLUSTERCRON_COMMAND", "dump && upload", "elb web dump && upload")
-                        .commandSettings()
-                        .words())
-                .containsExactly("/bin/sh", "-c", "dump && upload");
+    @ParameterizedTest
+    @CsvSource({
+        "--slot=1mo, PT1M",
+        "--slot=4m, PT1M",
+        "--slot=1m, PT15S",
+        "--slot=1h --grace=PT5M, PT5M",
+        "--slot=1h --grace=none,",
+        "--output,"
+    })
+    void theDefaultGraceIsAMinuteOrAQuarterOfTheSlot(String options, Duration grace) {
+        assertThat(ThrottledFleetTest.options((options + " --job=a elb web").split(" "))
+                        .gracePeriod())
+                .isEqualTo(Optional.ofNullable(grace));
     }
 }

@@ -31,15 +31,6 @@ class CronSlotTest {
         assertThat(slot.key()).isEqualTo("/clustercron/backup/" + day + begin);
     }
 
-    /** The names of 0.1.0, so that a job runs once while a fleet is upgraded. */
-    @ParameterizedTest
-    @CsvSource({"elb, echo-0fa12abea9ce", "alb, echo-e01eccdef026", "nlb, echo-e3fff9201a8f"})
-    void aJobWithoutANameHasTheSameInEveryVersion(String kind, String job) {
-        CronOptions options = ThrottledFleetTest.options("--slot", "PT1H", kind, "web", "/bin/echo", "x");
-
-        assertThat(new CronJob(options).name()).isEqualTo(job);
-    }
-
     /** A clock that is a whole length ahead takes it a second early; one that goes right tries at the last moment. */
     @Test
     void isRememberedForLongerThanAnybodyMayStillTryToTakeIt() {

@@ -140,7 +140,7 @@ class CrontabsTest {
                                 .replaceFirst("^https://[^/]+", pingUrl)
                                 .replaceFirst("^web$", web)
                                 .replaceFirst("^api$", api)
-                                .replaceFirst("^(/usr/local/bin/.*|logger|docker|sh|bash)$", "true"))
+                                .replaceFirst("^(/usr/local/bin/.*|logger|docker)$", "true"))
                         .toList();
                 InProcess tool = words.get(2).equals("jobs")
                         ? InProcess.script("ClusterCron")

@@ -77,7 +77,7 @@ class EtcdStoreTest extends StoreContract {
     }
 
     @Test
-    void nodesOfVersion030AndNewerOnesExcludeEachOther() {
+    void aZonedSlotAlsoHasAKeyInUtc() {
         ZoneId berlin = ZoneId.of("Europe/Berlin");
         Instant now = Instant.now();
         Instant midnight = LocalDate.ofInstant(now.plusSeconds(1), berlin)

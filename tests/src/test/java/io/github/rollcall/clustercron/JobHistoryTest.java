@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonElement;
-import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.PrometheusServer;
 import io.github.rollcall.harness.ToolRunner;
@@ -85,7 +84,7 @@ class JobHistoryTest extends JobScene {
 
     @Test
     void theOutputIsKeptOnlyOnRequestAndPrintedEscaped() {
-        job("--job report", "echo secret").run();
+        job("--job report", "echo secret >&2").run();
         job("--job report --keep-output", "echo older >&2").run();
         Run run = job("--job report --keep-output -o", "printf 'a\\033[2Jb\\rc\\302\\233\\377\\nüber\\n'")
                 .run();
@@ -114,9 +113,9 @@ class JobHistoryTest extends JobScene {
     @Test
     void aPausedJobRunsNowhereAndLeavesItsSlotFree() throws IOException {
         String options = "-v --job report --slot 438000h --grace 1h";
-        Run pause = control("pause", "report");
+        Run pause = control("pause", "--new", "report");
         assertThat(pause.exit()).isZero();
-        assertThat(pause.err()).contains("no run of 'report' is recorded");
+        assertThat(pause.err()).isEmpty();
 
         for (String node : nodes) {
             Run skipped = tool().args(line(node, options, "echo >>ran")).run();
@@ -174,19 +173,6 @@ class JobHistoryTest extends JobScene {
     }
 
     @Test
-    void anEtcdRoleForTheSlotsAloneStillRunsTheJob() {
-        etcd.addUser("cron", "password", "/clustercron/report/");
-        etcd.enableAuth("secret");
-        InProcess job = job("--job report --slot 438000h", "true").env("ETCDCTL_USER", "cron:password");
-
-        Run run = job.run();
-
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(run.err()).isEmpty();
-        assertThat(job.run().exit()).isEqualTo(1);
-    }
-
-    @Test
     void theNamesOfSubcommandsAreOrdinaryWordsInAJob() {
         Run run = tool().args(
                         "--instance-id", master, "--endpoint-url", moto.url().toString(), "--aws-timeout=30s")
@@ -194,10 +180,10 @@ class JobHistoryTest extends JobScene {
                 .run();
         assertThat(run.out()).as("%s", run).contains("the hash of 'jobs'");
 
-        assertThat(control("-q", "--endpoints", etcd.url().toString(), "pause", "elb")
+        assertThat(control("-q", "--endpoints", etcd.url().toString(), "pause", "--new", "elb")
                         .out())
                 .isEqualTo("paused elb\n");
-        assertThat(control("pause", "history").out()).isEqualTo("paused history\n");
+        assertThat(control("pause", "--new", "history").out()).isEqualTo("paused history\n");
     }
 
     @Test

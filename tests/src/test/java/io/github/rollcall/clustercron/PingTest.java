@@ -72,7 +72,7 @@ class PingTest extends JobScene {
 
     @Test
     void theStartAndTheExitCodeAreReportedOnceWithOneRunId() {
-        Run run = job("-vv --retries 1 --retry-delay 0 --ping " + url(), AFTER_START + "echo private; exit 3")
+        Run run = job("-vv --retries 1 --retry-delay 0 --ping " + url(), AFTER_START + "echo private >&2; exit 3")
                 .run();
 
         assertThat(run.exit()).isEqualTo(3);
@@ -138,7 +138,7 @@ class PingTest extends JobScene {
     @Test
     void aNodeThatDoesNotRunTheJobSendsNothing() {
         job("--job a --slot 438000h", "true").run();
-        control("pause", "b");
+        control("pause", "--new", "b");
 
         assertThat(tool().args(line(other, "--ping " + url(), "true")).run().exit())
                 .isEqualTo(1);

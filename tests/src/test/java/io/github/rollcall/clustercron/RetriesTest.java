@@ -51,7 +51,7 @@ class RetriesTest extends JobScene {
         Run run = job("--retries 1000 --retry-delay 0 --timeout 3s", "echo >>ran; sleep 1; exit 3")
                 .run();
 
-        assertThat(run.exit()).isIn(3, 143);
+        assertThat(run.exit()).isIn(3, 124);
         assertThat(lines("ran")).hasSizeLessThanOrEqualTo(4);
     }
 

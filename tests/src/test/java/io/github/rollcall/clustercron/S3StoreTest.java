@@ -3,7 +3,6 @@ package io.github.rollcall.clustercron;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.aws.internal.s3.S3Options;
-import io.github.rollcall.clustercron.internal.jobs.Expectation;
 import io.github.rollcall.clustercron.internal.jobs.JobStatus;
 import io.github.rollcall.clustercron.internal.jobs.JobStore;
 import io.github.rollcall.clustercron.internal.jobs.Recording;
@@ -14,13 +13,11 @@ import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.clustercron.internal.run.SlotLength;
 import io.github.rollcall.clustercron.internal.stores.S3JobStore;
 import io.github.rollcall.clustercron.internal.stores.S3StoreSettings;
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.S3Proxy;
 import io.github.rollcall.harness.S3Proxy.Fault;
-import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.script.internal.ClusterJobs;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.Timeline;
@@ -32,7 +29,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,8 +108,10 @@ class S3StoreTest extends StoreContract {
     }
 
     private void record(RunIdentity run, Recording recording, RunResult result) {
-        new RunReporter(store.recorder(run, Instant.now(), Optional.empty(), recording), Timeline.system())
-                .ended(result, JobStore.retry(JobStore.USUAL_RETRY, Shutdown.byCode()));
+        RunReporter reporter =
+                new RunReporter(store.recorder(run, Instant.now(), Optional.empty(), recording), Timeline.system());
+        reporter.ended(result, JobStore.retry(JobStore.USUAL_RETRY, Shutdown.byCode()));
+        reporter.cleanUp();
     }
 
     private static Slot slot(String job, String length) {
@@ -147,11 +145,9 @@ class S3StoreTest extends StoreContract {
     }
 
     @Test
-    void onlyExpiredSlotsAndJobsAreDeleted() {
+    void onlyExpiredSlotsAreDeleted() {
         Slot hourly = slot("retired", "1h");
-        Recording unnamed = new Recording(new Expectation.Unchanged(), Optional.of(Duration.ofDays(-1)));
         store.claim(hourly, RunIdentity.create("retired", "i-1")).take();
-        record(RunIdentity.create("retired", "i-1"), unnamed, SUCCESS);
         run(store, slot("monthly", "1mo"), "i-1", () -> SUCCESS);
         store.pause("paused", "{}");
         Slot old = new Slot(new CronSlot("report", Duration.ofHours(1), Instant.EPOCH), Optional.empty());
@@ -229,7 +225,8 @@ class S3StoreTest extends StoreContract {
                         .exit())
                 .isEqualTo(64);
 
-        assertThat(control("pause", "other", "--store", odd, "--literal-prefix").exit())
+        assertThat(control("pause", "--new", "other", "--store", odd, "--literal-prefix")
+                        .exit())
                 .isZero();
         Run accepted = job.run();
         assertThat(accepted.exit()).as("%s", accepted).isZero();
@@ -316,32 +313,15 @@ class S3StoreTest extends StoreContract {
         Run run = job("--job report", "true");
 
         assertThat(run.exit()).isZero();
-        assertThat(run.err()).contains("error", "jobs/report/status").hasLineCount(1);
+        assertThat(run.err()).contains("error", "jobs/report/status").hasLineCount(2);
     }
 
     @Test
-    void nodesOfVersion040AndOfThisBuildShareAStore() {
-        ToolRunner old = Release.V0_4_0
-                .tool("ClusterCron")
-                .env("CLUSTERCRON_STORE", name())
-                .env("AWS_ENDPOINT_URL", awsUrl().toString());
-        Function<String, ToolRunner> oldJob = options -> old.args("--aws-timeout=30s", "--instance-id", group.master())
-                .args(options.split(" "))
-                .args("asg", group.name(), "echo", "old");
+    void aLockSurvivesLostResponsesAndConflicts() {
+        proxy.on("PUT .*/lock", Fault.CONFLICT, Fault.LOSE_RESPONSE, Fault.LOSE_REQUEST, Fault.LOSE_RESPONSE);
+        proxy.on("DELETE .*/lock", Fault.LOSE_REQUEST, Fault.LOSE_RESPONSE);
 
-        assertThat(oldJob.apply(ONCE + " --keep-output").run().exit()).isZero();
-        assertThat(job(ONCE, "true").exit()).as("the old node has the slot").isEqualTo(1);
-        assertThat(job("--job report --slot 99mo --timeout 100ms --timeout-exit-code 124", "sleep 600")
-                        .exit())
-                .isEqualTo(124);
-        assertThat(oldJob.apply("--job report --slot 99mo").run().exit())
-                .as("the new node has the slot")
-                .isEqualTo(1);
-        assertThat(old.args("history", "report", "--aws-timeout=30s").run().out())
-                .containsPattern("(?s)124 +failed.*0 +ok.*old");
-
-        assertThat(keys("output/")).hasSize(1);
-        assertThat(control("forget", "report").exit()).isZero();
-        assertThat(keys("output/")).isEmpty();
+        assertThat(job("--job report --no-overlap", "exit 7").exit()).isEqualTo(7);
+        assertThat(keys("jobs/")).containsExactly("cron/jobs/report/status");
     }
 }

@@ -39,7 +39,7 @@ class StaleTokenTest extends JobScene {
 
     private void pause() {
         Run pause = tool().env("ETCDCTL_USER", "cron:password")
-                .args("pause", "report")
+                .args("pause", "--new", "report")
                 .run();
         assertThat(pause.exit()).as("%s", pause).isZero();
     }
@@ -72,7 +72,7 @@ class StaleTokenTest extends JobScene {
 
         assertThat(lines("runs")).as("%s", run).isEmpty();
         assertThat(run.exit()).as("%s", run).isEqualTo(77);
-        assertThat(run.err()).contains("permission denied");
+        assertThat(run.err()).contains("permission denied", "docs/security.md#rights-in-etcd");
         assertThat(jobOf("cron", OPTIONS).run().exit())
                 .as("with the rights to /clustercron/")
                 .isZero();

@@ -57,7 +57,7 @@ class StoppedRunTest extends JobScene {
                 job(OPTIONS + " --timeout 10s", "timeout 1h sh work; echo done").start());
         ProcessHandle work = work();
 
-        assertThat(run.exit()).isEqualTo(143);
+        assertThat(run.exit()).isEqualTo(124);
 
         assertThat(isRunning(work)).isFalse();
         assertThat(folder.resolve("term")).exists();

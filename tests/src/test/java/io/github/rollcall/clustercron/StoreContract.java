@@ -108,7 +108,9 @@ abstract class StoreContract {
         Run first = job(ONCE + " --retries 1 --retry-delay 0 --keep-output", "echo try; exit 3");
 
         assertThat(first.exit()).isEqualTo(3);
-        assertThat(first.err()).isEqualTo("clustercron: error: 'sh' exited with 3 after 2 attempts\n");
+        assertThat(first.err())
+                .contains("retrying")
+                .endsWith("clustercron: error: 'sh' exited with 3 after 2 attempts\n");
         assertThat(job(ONCE, "true").exit()).isEqualTo(1);
         assertThat(control("jobs").exit()).isEqualTo(2);
         assertThat(control("history", "report").out())
@@ -132,17 +134,17 @@ abstract class StoreContract {
 
     @Test
     void aRunThatTimedOutCountsAsTheGivenExitCode() {
-        String options = "--job report --timeout-exit-code 124 --timeout ";
+        String options = "--job report --timeout-exit-code 99 --timeout ";
         assertThat(job(options + "1h", "true").exit()).isZero();
         assertThat(control("history", "report").err()).doesNotContain("timed out");
 
         assertThat(job(options + "500ms", "trap 'exit 0' TERM; sleep 600 & wait")
                         .exit())
-                .isEqualTo(124);
+                .isEqualTo(99);
 
         assertThat(control("jobs").exit()).isEqualTo(2);
         Run history = control("history", "report");
-        assertThat(history.out()).containsPattern("124 +failed").hasLineCount(3);
+        assertThat(history.out()).containsPattern("99 +failed").hasLineCount(3);
         assertThat(history.err()).containsOnlyOnce("timed out");
         assertThat(control("history", "report", "--json").out()).containsOnlyOnce("\"timedOut\": true");
     }
@@ -169,7 +171,7 @@ abstract class StoreContract {
         for (String name : List.of("a/b %2E ü+", "..")) {
             InProcess job = withStore(Workers.on(group.master(), awsUrl()))
                     .args("--job", name, "--slot=1mo", "--time-zone=Europe/Berlin", "asg", "self", "true");
-            assertThat(control("pause", name).exit()).isZero();
+            assertThat(control("pause", "--new", name).exit()).isZero();
             assertThat(job.run().exit()).isEqualTo(1);
             assertThat(control("jobs").out()).contains(name, "paused");
 

@@ -6,6 +6,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.rollcall.aws.internal.s3.Encryption;
+import io.github.rollcall.aws.internal.s3.S3Bucket;
 import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun;
 import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun.Turn;
@@ -207,6 +209,19 @@ class StoreRulesTest {
             assertThat(run("i-2", new Turn(clock.instant().plusSeconds(60), () -> true), mayRetry -> SUCCESS))
                     .isEmpty();
             assertThat(time.elapsed()).isEqualTo(ofSeconds(1 + wait));
+        }
+
+        @Test
+        void aStandbyTakesNoSlotUntilTheEarlierRunIsOverOrLost() {
+            Simulation.Host master = start("1h", ofMinutes(600));
+            time.sleep(ofMinutes(60));
+
+            run("i-2", new Turn(clock.instant().plusSeconds(60), () -> true), mayRetry -> SUCCESS);
+            master.kill();
+            time.sleep(ofMinutes(2));
+            run("i-3", new Turn(clock.instant().plusSeconds(60), () -> true), mayRetry -> SUCCESS);
+
+            assertThat(ran).containsExactly("i-1", "i-3");
         }
 
         @Test
@@ -433,9 +448,21 @@ class StoreRulesTest {
         /** Records a run that has output, and returns the key of the output. */
         private String record(String job, Duration retention) {
             RunIdentity run = RunIdentity.create(job, "i-1");
-            Recording recording = new Recording(new Expectation.Unchanged(), Optional.ofNullable(retention));
+            Recording recording = new Recording(new Expectation.Unchanged(), Optional.empty());
             store.recorder(run, clock.instant(), Optional.empty(), recording)
                     .recordEnd(new RunResult(0, 1, ZERO, "text"));
+            if (retention != null) {
+                // Only a stored status has this field, and no run writes it.
+                String key = "cron/jobs/" + job + "/status";
+                String status = new S3Bucket(bucket.clients(), MemoryBucket.NAME, new Encryption.IfRequired())
+                        .read(key)
+                        .orElseThrow()
+                        .text();
+                bucket.put(
+                        key,
+                        "{\"expires\":\"" + clock.instant().plus(retention) + "\"," + status.substring(1),
+                        clock.instant());
+            }
             return "cron/output/" + job + "/" + run.run();
         }
 

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
-import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,25 +53,28 @@ class TimerUnitsTest {
     }
 
     @Test
-    void aSecondCommandWithItsOwnVariableRunsAndIsChecked() throws IOException {
-        Path upload = folder.resolve("upload");
-        Programs.write(upload, "#!/bin/sh\nexit $CODE\n");
-        String line = "echo dumped; CODE=3 " + upload;
-
-        Run run = service(group.master(), "two", line).run();
-
-        assertThat(run.exit()).as("%s", run).isEqualTo(3);
-        assertThat(service(group.master(), "two", line, "--check").run().out())
-                .contains("/bin/sh runs the whole line", upload + " is executable");
+    void aFailedDumpInAPipeFailsTheService() throws IOException {
+        assertThat(service(group.master(), "pipe", "-- false | gzip > " + folder + "/db.gz")
+                        .run()
+                        .exit())
+                .isOne();
     }
 
     @Test
-    void theCheckFindsAMissingSecondCommand() throws IOException {
-        Run run = service(group.master(), "copied", "true && no-such-upload", "--check")
-                .run();
+    void anEmptyCommandFailsTheService() throws IOException {
+        assertThat(service(group.master(), "empty", "").run().err()).contains("requires a command");
+    }
 
-        assertThat(run.exit()).as("%s", run).isEqualTo(78);
-        assertThat(run.out()).contains("no-such-upload", "/bin/sh");
+    @Test
+    void theCheckGivesTheVerdictOfTheRunOrSaysWhatItDidNotCheck() throws IOException {
+        assertThat(service(group.master(), "line", "true && upload", "--check")
+                        .run()
+                        .out())
+                .containsPattern("command line +not checked");
+        for (String line : List.of("no-such-program --all", "ssh db cd /old && rm file")) {
+            assertThat(service(group.master(), "line", line, "--check").run().exit())
+                    .isEqualTo(78);
+        }
     }
 
     @Test
@@ -89,7 +93,7 @@ class TimerUnitsTest {
         assertThat(run.says("started").signal("TERM").exit()).as("%s", run).isEqualTo(143);
     }
 
-    /** The command must have no quotes, because this does not split the variables as systemd does. */
+    /** Expands the variables of the unit's command line as systemd does. */
     private InProcess service(String instance, String job, String command, String... options) throws IOException {
         Map<String, String> settings = new HashMap<>();
         Pattern.compile("(?m)^(CLUSTERCRON_\\w+)=(.*)")
@@ -107,6 +111,9 @@ class TimerUnitsTest {
         for (Map.Entry<String, String> setting : settings.entrySet()) {
             tool = tool.env(setting.getKey(), setting.getValue());
         }
-        return tool.args(options).args(expanded.split(" "));
+        return tool.args(options)
+                .args(Stream.of(expanded.split(" "))
+                        .map(word -> word.replace("${CLUSTERCRON_COMMAND}", command))
+                        .toArray(String[]::new));
     }
 }

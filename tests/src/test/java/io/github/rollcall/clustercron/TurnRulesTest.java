@@ -96,6 +96,8 @@ class TurnRulesTest {
             77       | --on-error run                                    | 0
             # etcd is unreachable. Only the master may then run the job without it.
             -+       | --job a --slot 1d                                 | 69
+            ++       | --job a --slot 1d                                 | 69
+            ++       | --job a --slot 1d --grace none                    | 9
             -+       | --job a --slot 1d --on-error skip                 | 9
             -+       | --job a --slot 1d --on-error run                  | 0
             ++       | --job a --slot 1d --grace PT0.001S                | 69
@@ -222,7 +224,8 @@ class TurnRulesTest {
             69 77 -+    | --grace PT1M                 | 77 | 0   | 5
             77 -+       | --grace PT1M                 | 77 | 0   | 0
             78 -+       | --grace PT1M                 | 78 | 0   | 0
-            69 -+       | ''                           | 69 | 0   | 0
+            69 -+       | ''                           | 0  | 0   | 60
+            69 -+       | --grace none                 | 69 | 0   | 0
             69 -+       | --grace PT1M --on-error skip | 9  | 0   | 0
             69 77       | --grace PT1M --on-error run  | 0  | 0   | 0
             """)

@@ -6,21 +6,13 @@ import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.regex.Pattern;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
-/** systemd applies drop-ins in the order of their names. {@code NightlyJobGuideTest} checks the result with the real systemd. */
+/** systemd applies drop-ins in the order of their names.  */
 class JobDropInTest {
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "docs/clustercron.md",
-                "docs/guides/nightly-job.md",
-                "examples/cloud-init/clustercron-timer.yaml",
-                "examples/systemd/clustercron@.service"
-            })
-    void theDropInsOfAJobSortBeforeTheFileOfSystemctlEdit(String file) throws IOException {
-        String text = Files.readString(ToolRunner.root().resolve(file));
+    @Test
+    void theDropInsOfAJobSortBeforeTheFileOfSystemctlEdit() throws IOException {
+        String text = Files.readString(ToolRunner.root().resolve("docs/guides/nightly-job.md"));
 
         assertThat(Pattern.compile("clustercron@\\w+\\.\\w+\\.d/([\\w-]+\\.conf)")
                         .matcher(text)

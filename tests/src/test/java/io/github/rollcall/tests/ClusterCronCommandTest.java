@@ -112,7 +112,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
         assertThat(absent.err()).isEqualTo("clustercron: error: cannot start 'no-such-command': no such command\n");
         assertThat(on(first, "elb", web, plain.toString()).run().exit()).isEqualTo(126);
         assertThat(on(first, "elb", web, folder.toString()).run().exit()).isEqualTo(126);
-        assertThat(on(first, "--slot", "1m", "elb", web, "no-such-command")
+        assertThat(on(first, "--job=a", "--grace=none", "--slot", "1m", "elb", web, "no-such-command")
                         .run()
                         .exit())
                 .as("without etcd the slot is asked first")
@@ -135,14 +135,6 @@ class ClusterCronCommandTest extends ClusterCronScene {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(code);
         assertThat(run.err()).contains(code == 0 ? "" : "/job' exited with 127: the command, its interpreter");
-    }
-
-    @Test
-    void withoutDashONothingOfTheOutputIsSeen() {
-        Run silent = sh("echo out; echo err >&2");
-
-        assertThat(silent.exit()).isZero();
-        assertThat(silent.out() + silent.err()).isEmpty();
     }
 
     @Test
@@ -195,7 +187,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
                             "sh", "-c", "exec <" + lines + "; read -r one; \"$@\"; read -r two; echo $two", "sh")
                     .aws(aws.url())
                     .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
-                    .args(installedOn(first, "--slot=24h", "-o", "elb", web, "cat")
+                    .args(installedOn(first, "--job=a", "--slot=24h", "-o", "elb", web, "cat")
                             .words())
                     .run();
 
@@ -256,7 +248,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
     void aCommandThatOverrunsIsEndedByTerm() throws IOException {
         InProcess.Run run = here("sleep 300 & echo $! >" + file("grandchild") + "; wait", "--timeout", "5s");
 
-        assertThat(run.exit()).isEqualTo(143);
+        assertThat(run.exit()).isEqualTo(124);
         assertThat(run.err()).isEqualTo("clustercron: error: 'sh' timed out after 5s; stopping it\n");
         assertEnds(pid("grandchild"));
     }
@@ -266,7 +258,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
         InProcess.Run run =
                 here("trap '' TERM; sleep 300 & echo $! >" + file("grandchild") + "; wait; wait", "--timeout", "5s");
 
-        assertThat(run.exit()).isEqualTo(137);
+        assertThat(run.exit()).isEqualTo(124);
         assertEnds(pid("grandchild"));
     }
 
@@ -290,7 +282,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
         assertThat(run.isAlive()).isTrue();
         Files.delete(goesOn);
 
-        assertThat(run.exit()).as("%s", run).isEqualTo(3);
+        assertThat(run.exit()).as("%s", run).isEqualTo(124);
     }
 
     // --- the syslog
@@ -328,7 +320,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
     }
 
     @ParameterizedTest
-    @CsvSource({"-vs, ''", "-vso, dumped"})
+    @CsvSource({"-vs, dumped", "-vso, dumped"})
     void theSyslogNeverGetsTheOutputOfTheJob(String options, String passedThrough) throws IOException {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/logger")), "logger is not on this machine");
         try (NotifySocket syslog = new NotifySocket(folder)) {
@@ -367,7 +359,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
     @Test
     void runsAnOrdinaryUsersJobOnceInASlotFromCronsBareEnvironment() throws IOException {
         try (EtcdServer etcd = EtcdServer.start()) {
-            Run run = asAnOrdinaryUser(List.of(), "-c", "--slot=24h", "--endpoints=" + etcd.url());
+            Run run = asAnOrdinaryUser(List.of(), "-c", "--job=a", "--slot=24h", "--endpoints=" + etcd.url());
 
             assertThat(run.exit()).as("%s", run).isZero();
             assertThat(run.out()).isEqualTo("65534\na line\n");

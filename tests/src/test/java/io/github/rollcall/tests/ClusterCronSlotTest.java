@@ -57,6 +57,9 @@ class ClusterCronSlotTest extends ClusterCronScene {
         if (!List.of(options).contains("--slot")) {
             line.add("--slot=" + DAY);
         }
+        if (!List.of(options).contains("--grace")) {
+            line.add("--grace=none");
+        }
         line.addAll(List.of(options));
         line.addAll(List.of("elb", web, "sh", "-c", "echo ran >>" + ran()));
         return line.toArray(String[]::new);
@@ -100,7 +103,7 @@ class ClusterCronSlotTest extends ClusterCronScene {
     }
 
     @Test
-    void aNodeThatIsNotMasterDoesNotEvenAskEtcd() throws IOException {
+    void withoutAGraceOnlyTheMasterContactsEtcd() throws IOException {
         etcd.kill();
         assertThat(tool(second).run().exit()).isEqualTo(1);
         assertThat(timesRun()).isZero();
@@ -116,18 +119,6 @@ class ClusterCronSlotTest extends ClusterCronScene {
 
         assertThat(runs.stream().map(Run::exit)).containsExactlyInAnyOrder(0, 1, 1, 1, 1);
         assertThat(timesRun()).isOne();
-    }
-
-    @Test
-    void theJobIsTheCommandLineAndItsWordsAreNotShown() {
-        InProcess tool =
-                on(first).env("ETCDCTL_ENDPOINTS", etcd.url().toString()).args("--slot", DAY, "elb", web);
-        assertThat(tool.args("/bin/echo", "secret").run().exit()).isZero();
-        assertThat(tool.args("/bin/echo", "secret").run().exit()).isEqualTo(1);
-        assertThat(tool.args("/bin/echo", "other").run().exit()).isZero();
-
-        assertThat(slots().keySet()).hasSize(2).allMatch(key -> key.startsWith("/clustercron/echo-"));
-        assertThat(etcd.all("/clustercron/").toString()).doesNotContain("secret");
     }
 
     @Test
@@ -244,23 +235,10 @@ class ClusterCronSlotTest extends ClusterCronScene {
         String isNew = instanceHealth(first, "OutOfService", "ELB", "It is new.");
         String answer = isRegistered ? isNew : isNew.replaceAll("(?s)<member>.*</member>", "");
         aws.answer("DescribeInstanceHealth", 2, answer);
-        assertThat(tool(first).run().exit()).as("without --grace").isEqualTo(1);
+        assertThat(tool(first).run().exit()).as("without a grace period").isEqualTo(1);
 
         assertThat(tool(first, "--grace", "1s").run().exit()).isZero();
         assertThat(timesRun()).isOne();
-    }
-
-    @Test
-    void withoutAJobNameTheLoadBalancerAndTheSlotArePartOfTheJob() throws IOException {
-        String other = classic();
-        for (String[] words : new String[][] {{DAY, web}, {DAY, other}, {"12h", web}, {DAY, web}}) {
-            on(first, "--slot", words[0])
-                    .env("ETCDCTL_ENDPOINTS", proxy.url().toString())
-                    .args("elb", words[1], "sh", "-c", "echo ran >>" + ran())
-                    .run();
-        }
-
-        assertThat(timesRun()).as("the last is the first again").isEqualTo(3);
     }
 
     @Test

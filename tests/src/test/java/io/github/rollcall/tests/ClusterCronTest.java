@@ -352,7 +352,7 @@ class ClusterCronTest extends ClusterCronScene {
                 "--no-overlap --job j --slot 1m elb web | --no-overlap requires a command",
                 "--retries -1 elb web true | --retries is -1: expected 0 to 1000",
                 "--time-zone UTC elb web true | --time-zone requires --slot",
-                "--slot 1d --time-zone Berlin elb web true | --time-zone is 'Berlin': expected a name",
+                "--job a --slot 1d --time-zone Berlin elb web true | --time-zone is 'Berlin': expected a name",
                 "--expect-every 1h elb web true | --expect-every requires --job or --slot",
                 "--keep-output elb web true | --keep-output requires --job, --slot or --ping",
                 "--grace 5s elb web | --grace requires --slot",

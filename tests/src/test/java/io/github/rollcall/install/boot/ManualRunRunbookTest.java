@@ -2,7 +2,6 @@ package io.github.rollcall.install.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.EtcdServer;
 import java.io.IOException;
 import java.util.List;
@@ -47,13 +46,81 @@ class ManualRunRunbookTest extends RunbookScene {
                         delete.replace("KEY", onWorkstation(list).strip().replaceFirst("(?s).* ", ""))));
 
         runbook.assertFollowed("etcdctl ");
-        onlyAJobWithoutAUserLacksAHome();
         // A node checks for a pause only if the slot is free.
         onWorkstation(delete.replace("KEY", onWorkstation(list).strip().replaceFirst("(?s).* ", "")));
         theRunbookExplainsWhyAPausedJobDidNotRun();
         aPauseWithTheUnitsSettingsStopsTheJob();
-        theUnitKillsBackgroundProcesses();
-        theManualsDropInKeepsBackgroundProcesses();
+    }
+
+    @Test
+    void theUnitRunsALineAsCronDoes() throws IOException {
+        moto.client(S3Client.builder()).createBucket(r -> r.bucket("lines"));
+
+        define("wildcard", "", "rm -f ~/x/* && echo \"$HOME $PWD\" > /run/place");
+        guest.sh("mkdir /root/x; touch /root/x/old; systemctl start clustercron@wildcard");
+        assertThat(guest.sh("ls /root/x; cat /run/place")).isEqualTo("/root /root\n");
+
+        define("pipe", "", "false | gzip > db.gz");
+        assertThat(guest.run("systemctl start clustercron@pipe").exit()).isOne();
+
+        define("background", "", "sh -c 'sleep 3601 &'");
+        guest.sh("systemctl start clustercron@background; systemctl stop clustercron@background");
+        assertThat(sleepers(3601)).isOne();
+
+        define("timeout", "--timeout 2s", "(trap '' TERM; sleep 3602) & sleep 3602");
+        assertThat(guest.run("systemctl start clustercron@timeout").exit()).isOne();
+        assertThat(guest.sh("systemctl show -P ExecMainStatus clustercron@timeout"))
+                .isEqualTo("124\n");
+        assertThat(sleepers(3602)).isZero();
+
+        aStopEndsEveryProcess();
+        aCopyThatSplitsTheLineIsRefusedUntilItHasBraces();
+    }
+
+    private void aStopEndsEveryProcess() {
+        define("child", "", "(trap '' TERM; sleep 3603) & sleep 3603");
+        guest.sh("systemctl start --no-block clustercron@child");
+        guest.eventually("the job runs", () -> sleepers(3603) == 2);
+        guest.sh("systemctl stop clustercron@child");
+        guest.eventually("no process is left", () -> sleepers(3603) == 0);
+
+        define("deaf", "", "trap '' TERM; sleep 3604");
+        guest.sh("cd /etc/systemd/system; mkdir clustercron@deaf.service.d;"
+                + " printf '[Service]\\nTimeoutStopSec=2s\\n' > clustercron@deaf.service.d/stop.conf;"
+                + " systemctl daemon-reload; systemctl start --no-block clustercron@deaf");
+        guest.eventually("the job runs", () -> sleepers(3604) == 1);
+        guest.sh("systemctl stop clustercron@deaf");
+        guest.eventually("the job is killed after clustercron", () -> sleepers(3604) == 0);
+    }
+
+    private void aCopyThatSplitsTheLineIsRefusedUntilItHasBraces() {
+        String unit = "/etc/systemd/system/clustercron@stale.service";
+        define("stale", "", "rm -r /run/A ; ls /run/B");
+        guest.sh("touch /run/A /run/B; systemctl cat clustercron@stale | sed '/^ExecStart/s/[{}]//g' > /run/unit;"
+                + " mv /run/unit " + unit + "; systemctl daemon-reload");
+
+        assertThat(guest.run("systemctl start clustercron@stale").exit()).isOne();
+        assertThat(guest.sh("systemctl show -P ExecMainStatus clustercron@stale"))
+                .isEqualTo("78\n");
+
+        guest.sh("test -e /run/A; sed -i '/^ExecStart/s/CLUSTERCRON_COMMAND/{&}/' " + unit
+                + "; systemctl daemon-reload; systemctl start clustercron@stale");
+        assertThat(guest.sh("ls /run/[AB]")).isEqualTo("/run/B\n");
+    }
+
+    private void define(String job, String options, String line) {
+        guest.sh("cat > /etc/default/clustercron-" + job + " <<'EOF'\nCLUSTERCRON_STORE=s3://lines/cron\n"
+                + "CLUSTERCRON_OPTIONS=--aws-timeout 30s " + options + "\nCLUSTERCRON_FLEET=asg self\n"
+                + "CLUSTERCRON_COMMAND=" + line + "\nEOF");
+    }
+
+    private long sleepers(int seconds) {
+        return guest.run("grep -lxzs " + seconds
+                        + " /proc/[0-9]*/cmdline | while read -r file; do cat ${file%/*}/comm; done")
+                .out()
+                .lines()
+                .filter("sleep"::equals)
+                .count();
     }
 
     @Test
@@ -102,19 +169,6 @@ class ManualRunRunbookTest extends RunbookScene {
         assertThat(states(history)).containsExactlyInAnyOrder("failed", "ok", "ok");
     }
 
-    private void onlyAJobWithoutAUserLacksAHome() {
-        guest.sh("cp /etc/default/clustercron-report /etc/default/clustercron-bare");
-        CheckReport withUser = CheckReport.of(guest.run("clustercron --json --check-unit clustercron@report"));
-        CheckReport bare = CheckReport.of(guest.run("clustercron --json --check-unit clustercron@bare"));
-
-        assertThat(withUser.exit()).as("%s", withUser).isZero();
-        assertThat(withUser.with("warning")).isEmpty();
-        assertThat(bare.exit()).as("%s", bare).isZero();
-        assertThat(bare.row("HOME").result()).isEqualTo("warning");
-        guest.sh("systemctl start clustercron@bare");
-        assertThat(guest.sh("tail -n 1 /run/runs")).isEqualTo(" /\n");
-    }
-
     private void theRunbookExplainsWhyAPausedJobDidNotRun() throws IOException {
         Runbook pausing = new Runbook("clustercron-runbook.md", "Pausing a job").with("JOB", "report");
         Runbook search = new Runbook("clustercron-runbook.md", "A job did not run").with("JOB", "report");
@@ -134,32 +188,12 @@ class ManualRunRunbookTest extends RunbookScene {
         guest.sh("cp /etc/default/clustercron-report /etc/default/clustercron-held");
         String runs = guest.sh("cat /run/runs");
 
-        assertThat(guest.sh(withSettings + "clustercron pause held")).isEqualTo("paused held\n");
+        assertThat(guest.sh(withSettings + "clustercron pause --new held")).isEqualTo("paused held\n");
         guest.sh("systemctl start clustercron@held");
         assertThat(guest.sh("cat /run/runs")).isEqualTo(runs);
 
         guest.sh(withSettings + "clustercron resume held; systemctl start clustercron@held");
         assertThat(guest.sh("cat /run/runs")).hasLineCount((int) runs.lines().count() + 1);
-    }
-
-    private void theUnitKillsBackgroundProcesses() {
-        guest.sh("echo 'sleep 3600 & echo $! > /run/background' >> /usr/local/bin/report"
-                + "; cp /etc/default/clustercron-report /etc/default/clustercron-forking"
-                + "; systemctl start clustercron@forking");
-        String process = "/proc/" + guest.sh("cat /run/background").strip();
-        guest.eventually(
-                "the background process is killed",
-                () -> guest.run("test -e " + process).exit() != 0);
-    }
-
-    private void theManualsDropInKeepsBackgroundProcesses() throws IOException {
-        new Runbook("clustercron-reference.md", "Limits of timers").says("add `KillMode=process` to [the drop-in]");
-        String unit = "/etc/systemd/system/clustercron@detaching.service";
-        guest.sh("mkdir " + unit + ".d; printf '[Service]\\nKillMode=process\\n' > " + unit + ".d/tasks.conf"
-                + "; cp /etc/default/clustercron-report /etc/default/clustercron-detaching; systemctl daemon-reload"
-                + "; systemctl start clustercron@detaching; systemctl stop clustercron@detaching");
-
-        assertThat(guest.sh("cat /proc/$(cat /run/background)/comm")).isEqualTo("sleep\n");
     }
 
     /** Makes the timer due once, and waits until its service has exited. */

@@ -59,6 +59,7 @@ class NightlyJobGuideTest extends GuideScene {
         // The master has no such job, so the other instance takes it after the grace time.
         guide.run(other, "systemctl start clustercron@drill", 1);
         alerts.verify(postRequestedFor(urlPathEqualTo("/report/2")).withRequestBody(containing("/no/such/file")));
+        assertThat(other.sh("stat -c %a /etc/default/clustercron-*")).isEqualTo("600\n600\n");
         guide.run(master, "/cron drill");
         guide.run(other, "clustercron forget");
 
@@ -68,9 +69,9 @@ class NightlyJobGuideTest extends GuideScene {
         guide.assertFollowed();
 
         // systemctl edit writes this file.
-        master.sh(
-                "printf '[Service]\\nUser=nobody\\n' > /etc/systemd/system/clustercron@report.service.d/override.conf;"
-                        + " systemctl daemon-reload");
+        master.sh("mkdir /etc/systemd/system/clustercron@report.service.d;"
+                + " printf '[Service]\\nUser=nobody\\n' > /etc/systemd/system/clustercron@report.service.d/override.conf;"
+                + " systemctl daemon-reload");
         assertThat(master.sh("systemctl show --value -p User clustercron@report"))
                 .isEqualTo("nobody\n");
     }

@@ -10,9 +10,9 @@ import io.github.rollcall.clustercron.internal.election.ElectionResult.Undecided
 import io.github.rollcall.clustercron.internal.election.Elector;
 import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun;
 import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun.Turn;
+import io.github.rollcall.clustercron.internal.jobs.Skip;
 import io.github.rollcall.clustercron.internal.run.CommandRunner;
 import io.github.rollcall.clustercron.internal.run.InstanceProtectionApi;
-import io.github.rollcall.clustercron.internal.run.JobCommand;
 import io.github.rollcall.clustercron.internal.run.RetryWindow;
 import io.github.rollcall.clustercron.internal.run.RunListener;
 import io.github.rollcall.clustercron.internal.run.RunResult;
@@ -25,7 +25,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
-import io.github.rollcall.tool.internal.ShellText;
+import io.github.rollcall.tool.internal.StatusLine;
 import io.github.rollcall.tool.internal.Timeline;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -44,7 +44,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ClusterCronService {
-    private static final int NOT_FOUND = 127;
 
     /** A master that has waited longer than this for the store checks that it is still in service. */
     private static final Duration ELECTION_VALID_FOR = Duration.ofMinutes(1);
@@ -60,6 +59,7 @@ public final class ClusterCronService {
     private final Instant start = time.instant();
 
     private final Optional<Slot> slot;
+    private final Optional<Duration> grace;
     private final RetryWindow window;
     private final Shutdown shutdown;
     private final CommandRunner command;
@@ -89,8 +89,9 @@ public final class ClusterCronService {
         fleet = options.fleet().toString();
         elector = new Elector(fleet, health, options.spread, shutdown);
         slot = job.slotAt(start);
-        window = options.grace != null && options.onError == OnError.fail
-                ? RetryWindow.open(start, options.grace, slot.orElseThrow(), shutdown)
+        grace = options.gracePeriod();
+        window = grace.isPresent() && options.onError == OnError.fail
+                ? RetryWindow.open(start, grace.get(), slot.orElseThrow(), shutdown)
                 : RetryWindow.closed(shutdown);
         listener = job.listener();
         command = new CommandRunner(job.commandSettings(), slot, shutdown, time);
@@ -100,9 +101,13 @@ public final class ClusterCronService {
      * Runs the command if it is this node's turn. Failures of AWS and the store are logged and handled as {@code --on-error} says.
      *
      * @return the command's exit code, {@code --skip-exit-code} if it is not this node's turn, or the exit code of a failure
-     * @throws RollcallException if the options or {@code clustercron.ini} are invalid
+     * @throws RollcallException if the options, the command line or {@code clustercron.ini} are invalid
      */
     public int run() {
+        Optional<RollcallException> refusal = job.command().refusal();
+        if (refusal.isPresent()) {
+            throw refusal.get();
+        }
         try (listener) {
             InstanceIdentity self;
             try {
@@ -155,9 +160,10 @@ public final class ClusterCronService {
         if (result instanceof NotElected lost) {
             MasterElection election = lost.election();
             report(self, election);
-            // If no member is in service, as during a deployment, this node may be in service when the grace period
-            // ends.
-            return election.isEligible() || election.master() == null ? standBy(self, election) : options.skipExitCode;
+            // During a deployment, no member may be in service. This node may be when the grace period ends.
+            return election.isEligible() || election.master() == null
+                    ? standBy(self, election)
+                    : skipped(Skip.NOT_IN_SERVICE);
         }
         if (result instanceof InDoubt doubt && mayStandBy(doubt)) {
             log.warn(doubt.failure().getMessage() + "; standing by (--grace)");
@@ -169,7 +175,7 @@ public final class ClusterCronService {
 
     /** Only the master's health is in doubt, so a node that is in service can take the slot after the grace period. */
     private boolean mayStandBy(InDoubt doubt) {
-        return options.grace != null
+        return grace.isPresent()
                 && options.onError != OnError.run
                 && doubt.election().isEligible();
     }
@@ -197,26 +203,25 @@ public final class ClusterCronService {
         };
     }
 
-    /** Only errors are logged by default, and a month without a run must not go unnoticed. */
     private void warnAboutSlot() {
         if (job.slotLength().isPresent() && job.slotLength().get().isAboutAMonth()) {
-            log.error(SlotLength.MONTH_PROBLEM + "; " + SlotLength.MONTH_REMEDY);
+            log.warn(SlotLength.MONTH_PROBLEM + "; " + SlotLength.MONTH_REMEDY);
         }
     }
 
     private int runAsMaster(String instance, BooleanSupplier isEligible) {
         warnAboutSlot();
         IntSupplier withoutStore = () -> exitCode(runCommand(() -> true));
-        Turn turn = options.grace == null ? Turn.NOW : Turn.nowWithGrace(isEligible);
+        Turn turn = grace.isEmpty() ? Turn.NOW : Turn.nowWithGrace(isEligible);
         return options.usesStore() ? runWithStore(instance, turn, withoutStore) : withoutStore.getAsInt();
     }
 
-    /** With {@code --grace}, waits and then takes the slot if it is still free. */
+    /** With a grace period, waits and then takes the slot if it is still free. */
     private int standBy(InstanceIdentity self, MasterElection election) {
-        if (options.grace == null) {
-            return options.skipExitCode;
+        if (grace.isEmpty()) {
+            return skipped(Skip.NOT_MASTER);
         }
-        Turn afterGrace = new Turn(start.plus(options.grace), () -> isEligibleNow(self, election));
+        Turn afterGrace = new Turn(start.plus(grace.get()), () -> isEligibleNow(self, election));
         return runWithStore(self.id(), afterGrace, () -> {
             log.error("not run: this node is not master");
             return options.skipExitCode;
@@ -225,13 +230,21 @@ public final class ClusterCronService {
 
     private int runWithStore(String instance, Turn turn, IntSupplier withoutStore) {
         try (storage) {
-            return new CoordinatedRun(storage.open(), job.plan(slot), instance, window, shutdown, time)
-                    .run(turn, this::runCommand)
+            CoordinatedRun run = new CoordinatedRun(storage.open(), job.plan(slot), instance, window, shutdown, time);
+            return run.run(turn, this::runCommand)
                     .map(this::exitCode)
-                    .orElseGet(() -> shutdown.isRequested() ? stopped() : options.skipExitCode);
+                    .orElseGet(() -> shutdown.isRequested() ? stopped() : skipped(run.skip()));
         } catch (RollcallException e) {
             return onError(storage.explained(e), withoutStore);
         }
+    }
+
+    /** Tells a person why the job did not run. It bypasses the log, which may go to syslog. Under cron, any text would cause a mail. */
+    private int skipped(Skip reason) {
+        if (StatusLine.isTerminal()) {
+            System.err.println("clustercron: " + reason.message());
+        }
+        return options.skipExitCode;
     }
 
     private int exitCode(RunResult result) {
@@ -245,13 +258,9 @@ public final class ClusterCronService {
     }
 
     private RunResult runCommand(BooleanSupplier mayRetry) {
-        job.command().doubt().ifPresent(doubt -> log.warn(doubt + "; " + JobCommand.REMEDY));
-        job.command().dependenceOnScript().ifPresent(risk -> log.warn(risk + "; " + JobCommand.EXPLICIT_SHELL));
         listener.starting();
-        Optional<ShellText> text = job.shellText();
         Optional<Runnable> preparation = options.protectFromScaleIn ? Optional.of(this::protect) : Optional.empty();
-        RunResult result =
-                text.isEmpty() || shutdown.isRequested() ? command.run(mayRetry, preparation) : notFound(text.get());
+        RunResult result = command.run(mayRetry, preparation);
         listener.finished(result);
         return result;
     }
@@ -260,12 +269,6 @@ public final class ClusterCronService {
         InstanceProtectionApi api =
                 new InstanceProtectionApi(storage::aws, () -> identity.get().id());
         protection = Optional.of(ScaleInProtection.begin(api, shutdown, time));
-    }
-
-    /** Fails as the runner does for a missing program, but without the rest of the word. */
-    private RunResult notFound(ShellText text) {
-        log.error(text.startFailure());
-        return new RunResult(NOT_FOUND, 0, Duration.ZERO, options.keepOutput ? text.startFailure() + "\n" : "");
     }
 
     /**
@@ -289,7 +292,7 @@ public final class ClusterCronService {
             return true;
         }
         if (!latest.isEligible()) {
-            log.info("not run: this node is not in service");
+            log.info(Skip.NOT_IN_SERVICE.message());
         }
         return latest.isEligible();
     }

@@ -64,19 +64,13 @@ public final class CronCheck {
             Fact<InstanceIdentity> self = MetadataChecks.instance(list, identity);
             Fact<AwsClients> aws = AwsChecks.accountFor(list, clients, self);
             FleetChecks.add(list, aws, self, identity, cron.fleet(), cron.spread);
-            if (cron.fleet().kind() == Fleet.Kind.asg && cron.grace == null) {
+            if (cron.fleet().kind() == Fleet.Kind.asg && cron.gracePeriod().isEmpty()) {
                 list.report("--grace", missingGrace());
             }
             if (cron.protectFromScaleIn) {
                 ProtectionChecks.add(list, aws, self);
             }
             JobCommandCheck.add(list, job.command(), Optional.ofNullable(cron.timeout));
-            if (!job.command().words().isEmpty()) {
-                JobCommandCheck.ofHome(cron.variables()).ifPresent(finding -> list.report("HOME", finding));
-            }
-            if (!cron.output && !job.command().words().isEmpty()) {
-                list.report("output", discardedOutput());
-            }
             if (cron.usesStore()) {
                 storage.choice().addChecks(list, etcd, aws, job.plan(slot));
             }
@@ -98,22 +92,13 @@ public final class CronCheck {
         return Finding.warning(
                 "a new instance can become the master before it has its crontab or timer, and then no node runs the job",
                 cron.slot == null
-                        ? "with --slot and --grace, another node runs the job in that case; see docs/clustercron.md#clustercron"
-                        : "add --grace, so that another node runs the job in that case");
-    }
-
-    /** This is not a warning, because it is the default, and the check cannot see the rest of the crontab line. */
-    private Finding discardedOutput() {
-        return Finding.ok("without -o, the command's output is discarded"
-                + (cron.keepOutput ? ", except for the end that --keep-output records" : "")
-                + "; put a pipe or a redirection inside sh -c 'COMMAND'");
+                        ? "with --job and --slot, another node runs the job in that case; see docs/clustercron.md#clustercron"
+                        : "remove --grace none, so that another node runs the job in that case");
     }
 
     private void addSlot(Checklist list, SlotLength length, Expectation expectation) {
         list.add("time zone", () -> TimeZoneCheck.of(length, job.zone(), cron.variables()));
-        if (cron.job == null) {
-            list.report("job name", derivedName());
-        }
+
         if (length.isAboutAMonth()) {
             list.report("slot", Finding.warning(SlotLength.MONTH_PROBLEM, SlotLength.MONTH_REMEDY));
         }
@@ -125,17 +110,6 @@ public final class CronCheck {
                                     + DurationText.of(every.interval()) + " after each run",
                             "set --expect-every to more than --slot plus the job's duration"));
         }
-    }
-
-    /** The name starts with the command's first word. Unless that is a plain path, it may need quotes or contain a secret. */
-    private Finding derivedName() {
-        boolean isPlainPath = cron.command().get(0).matches("[\\w./+-]+");
-        return Finding.warning(
-                "the name is derived from the command line, so the same command in another directory or for another user"
-                        + " is the same job, and only one of them runs in a slot",
-                "to keep this job's slots, history and pause, add --job "
-                        + (isPlainPath ? job.name() : "with the name that 'clustercron jobs' prints")
-                        + "; see docs/clustercron-reference.md#never-twice");
     }
 
     private Optional<Finding> ping() {

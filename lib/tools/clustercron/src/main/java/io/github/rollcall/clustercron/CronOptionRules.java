@@ -4,6 +4,7 @@ import io.github.rollcall.clustercron.internal.election.Fleet;
 import io.github.rollcall.clustercron.internal.jobs.Expectation;
 import io.github.rollcall.clustercron.internal.jobs.JobNames;
 import io.github.rollcall.clustercron.internal.run.DurationText;
+import io.github.rollcall.clustercron.internal.run.Grace;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
@@ -45,7 +46,7 @@ final class CronOptionRules {
                 options.retries >= 0 && options.retries <= MOST_RETRIES,
                 "--retries is " + options.retries + ": expected 0 to " + MOST_RETRIES);
         check(!options.noOverlap || options.job != null, "--no-overlap requires --job");
-        check(options.expectEvery == null || options.usesStore(), "--expect-every requires --job or --slot");
+        check(options.expectEvery == null || options.usesStore(), "--expect-every requires --job");
         check(
                 !(options.expectEvery instanceof Expectation.Every every
                         && every.interval().isZero()),
@@ -56,7 +57,7 @@ final class CronOptionRules {
         check(options.timeoutExitCode == null || options.timeout != null, "--timeout-exit-code requires --timeout");
         check(
                 !options.keepOutput || options.usesStore() || options.hasPing(),
-                "--keep-output requires --job, --slot or --ping");
+                "--keep-output requires --job or --ping");
         if (options.command().isEmpty()) {
             check(options.job == null || options.slot != null, "--job requires --slot or a command");
             check(!options.noOverlap, "--no-overlap requires a command");
@@ -74,7 +75,7 @@ final class CronOptionRules {
     private void checkOrder() {
         for (String word :
                 options.words.isEmpty() ? List.of(options.name) : List.of(options.name, options.words.get(0))) {
-            if (word.startsWith("-") && !word.equals("--") && !word.equals("-")) {
+            if (word.startsWith("-") && !word.matches("(?s)--(\\s.*)?") && !word.equals("-")) {
                 // The value of an option may be a secret.
                 String option = word.split("[=\\s]", 2)[0];
                 throw usage(Printable.quote(option) + " looks like an option; put all options before '" + options.kind
@@ -88,7 +89,7 @@ final class CronOptionRules {
 
     /**
      * Refuses an option that promises to run nothing if it follows the command, because the job would run. With a load balancer
-     * it remains an argument of the command, because crontabs of 0.3.0 can contain a job such as {@code aide --check}.
+     * it remains an argument of the command, as in the original clustercron, for a job such as {@code aide --check}.
      */
     private void checkNoTestOptionInCommand() {
         if (options.kind != Fleet.Kind.asg
@@ -106,19 +107,21 @@ final class CronOptionRules {
 
     private void checkSlot() {
         if (options.slot == null) {
-            check(options.grace == null, "--grace requires --slot");
+            check(options.grace instanceof Grace.Default, "--grace requires --slot");
             check(options.timeZone == null, "--time-zone requires --slot");
             return;
         }
         check(
                 options.slot.shortest().compareTo(SHORTEST_SLOT) >= 0,
                 "--slot is " + options.slot + ": expected at least " + Durations.format(SHORTEST_SLOT));
-        check(options.job != null || !options.command().isEmpty(), "--slot requires --job if there is no command");
-        if (options.grace != null) {
+        if (options.grace instanceof Grace.Of given) {
             check(
-                    options.grace.compareTo(options.slot.shortest()) < 0,
-                    "--grace is " + DurationText.of(options.grace) + ": expected less than --slot, " + options.slot);
+                    given.period().compareTo(options.slot.shortest()) < 0,
+                    "--grace is " + DurationText.of(given.period()) + ": expected less than --slot, " + options.slot);
         }
+        check(
+                options.job != null,
+                "--slot requires --job; to keep an existing job's slots, history and pause, use the name that 'clustercron jobs' prints");
     }
 
     private static void checkExitCode(String option, @Nullable Integer code) {

@@ -4,6 +4,8 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.clustercron.internal.election.Fleet;
 import io.github.rollcall.clustercron.internal.election.FleetReader;
 import io.github.rollcall.clustercron.internal.jobs.Expectation;
+import io.github.rollcall.clustercron.internal.run.Grace;
+import io.github.rollcall.clustercron.internal.run.JobCommand;
 import io.github.rollcall.clustercron.internal.run.SlotLength;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.MemberHealth;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -49,12 +52,16 @@ public final class CronOptions extends OptionGroup {
                             + " 'asg self' is the group of this instance.")
     String name = "";
 
-    @Parameters(index = "2..*", paramLabel = "COMMAND", arity = "0..*", description = "The command to run.")
+    @Parameters(
+            index = "2..*",
+            paramLabel = "COMMAND",
+            arity = "0..*",
+            description = "A program with its arguments, or one command line in quotes.")
     List<String> words = List.of();
 
     @Option(
             names = {"-o", "--output"},
-            description = "Pass the command's output through. By default it is discarded.")
+            description = "Has no effect. The command's output always passes through.")
     boolean output;
 
     @Option(
@@ -69,7 +76,7 @@ public final class CronOptions extends OptionGroup {
     @Option(
             names = "--timeout-exit-code",
             paramLabel = "N",
-            description = "Count a run that timed out as exit code N, such as 124 (default: the command's exit code).")
+            description = "Count a run that timed out as exit code N (default: 124).")
     @Nullable
     Integer timeoutExitCode;
 
@@ -111,8 +118,7 @@ public final class CronOptions extends OptionGroup {
             names = "--job",
             order = 1,
             paramLabel = "NAME",
-            description = "The job's name in the store, for its slots, lock, history and pause"
-                    + " (default with --slot: derived from the command line).")
+            description = "The job's name in the store, for its slots, lock, history and pause.")
     @Nullable
     String job;
 
@@ -121,7 +127,8 @@ public final class CronOptions extends OptionGroup {
             order = 2,
             paramLabel = "DURATION",
             converter = SlotConverter.class,
-            description = "Run at most once in each period of this length, across all nodes. 1mo is a calendar month.")
+            description =
+                    "With --job: run at most once in each period of this length, across all nodes. 1mo is a calendar month.")
     @Nullable
     SlotLength slot;
 
@@ -136,13 +143,15 @@ public final class CronOptions extends OptionGroup {
             names = "--grace",
             order = 4,
             paramLabel = "DURATION",
-            description = "With --slot: let another healthy node take a slot that is still free after this time.")
-    @Nullable
-    Duration grace;
+            converter = GraceConverter.class,
+            description =
+                    "With --slot: let another healthy node take a slot that is still free after this time, or 'none'"
+                            + " (default: 1m, or a quarter of the slot if that is shorter).")
+    Grace grace = new Grace.Default();
 
     @Option(
             names = "--no-overlap",
-            description = "With --job and etcd: skip the run if an earlier run of the job is still going on any node.")
+            description = "With --job: skip the run if an earlier run of the job is still going on any node.")
     boolean noOverlap;
 
     @Option(
@@ -154,7 +163,7 @@ public final class CronOptions extends OptionGroup {
             names = "--expect-every",
             paramLabel = "DURATION",
             converter = ExpectationConverter.class,
-            description = "With --job or --slot: report the job as overdue if its last success is older than this."
+            description = "With --job: report the job as overdue if its last success is older than this."
                     + " The value is stored until a run sets another one, or 'none'.")
     @Nullable
     Expectation expectEvery;
@@ -221,13 +230,17 @@ public final class CronOptions extends OptionGroup {
         return new Fleet(kind, name);
     }
 
-    /** Returns the command, which may be empty. A leading {@code --} is dropped, because the other tools accept one. */
-    List<String> command() {
-        return !words.isEmpty() && words.get(0).equals("--") ? words.subList(1, words.size()) : words;
+    JobCommand command() {
+        return JobCommand.of(words, environment());
+    }
+
+    /** Returns how long the other nodes leave a free slot to the master, or empty if they never take it. */
+    Optional<Duration> gracePeriod() {
+        return slot == null ? Optional.empty() : grace.periodIn(slot);
     }
 
     boolean usesStore() {
-        return slot != null || job != null;
+        return job != null;
     }
 
     boolean hasPing() {
@@ -283,6 +296,15 @@ public final class CronOptions extends OptionGroup {
         @Override
         public SlotLength convert(String text) {
             return CronOptions.convert(text, SlotLength::parse);
+        }
+    }
+
+    private static final class GraceConverter implements ITypeConverter<Grace> {
+        @Override
+        public Grace convert(String text) {
+            return text.strip().equals("none")
+                    ? new Grace.None()
+                    : new Grace.Of(CronOptions.convert(text, Durations::parse));
         }
     }
 

@@ -81,7 +81,8 @@ public final class JobCommands {
         int exit = listing.malformed().isEmpty() ? ExitCode.OK : ExitCode.DATA;
         List<Job> jobs = listing.found();
         if (format == ListFormat.TABLE && jobs.isEmpty() && exit == ExitCode.OK) {
-            log.warn("no job is recorded in " + store.name() + "; if the jobs use another store, name it with --store");
+            log.warn("no job is recorded in " + store.name()
+                    + "; only runs with --job are recorded; if the jobs use another store, name it with --store");
         }
         Instant now = StoredJson.now();
         out.print(
@@ -103,7 +104,7 @@ public final class JobCommands {
         JobNames.checked("JOB", name);
         Job job = get(() -> store.job(name));
         if (!job.exists()) {
-            throw unknown(name);
+            throw unknown(name, "");
         }
         JobStore.Listing<RunRecord> listing = get(() -> store.history(job));
         listing.malformed().forEach(e -> log.error(e.getMessage()));
@@ -119,20 +120,29 @@ public final class JobCommands {
                     .flatMap(run -> JobReport.output(run).stream())
                     .limit(format == HistoryFormat.TABLE ? 1 : Long.MAX_VALUE)
                     .forEach(out::print);
+            if (format == HistoryFormat.TABLE_AND_ALL_OUTPUT
+                    && runs.stream()
+                            .anyMatch(run -> run.end() != null && run.end().output() == null)) {
+                log.warn("a run has no recorded output; clustercron records it only if the job has --keep-output");
+            }
         }
         return exit;
     }
 
-    /** Stops all nodes from starting a job. A run that is going continues. The job does not need to have run before. */
+    /** Stops all nodes from starting a job that the store knows. A run that is going continues. */
     public int pause(String name) {
+        JobNames.checked("JOB", name);
+        if (!get(() -> store.hasRuns(name) || store.isPaused(name))) {
+            throw unknown(name, "; to pause a job before its first run in this store, add --new");
+        }
+        return pauseNew(name);
+    }
+
+    /** Does the same as {@link #pause}, but also accepts a job that has not run in this store. */
+    public int pauseNew(String name) {
         JobNames.checked("JOB", name);
         String note = StoredJson.write(new Pause(StoredJson.now(), System.getProperty("user.name")));
         run(() -> store.pause(name, note));
-        if (!get(() -> store.hasRuns(name))) {
-            log.warn(
-                    "no run of " + Printable.quote(name) + " is recorded in " + store.name()
-                            + "; a job with another name or another store keeps running; see docs/clustercron-runbook.md#naming-the-store");
-        }
         out.println("paused " + Printable.escape(name));
         return ExitCode.OK;
     }
@@ -160,16 +170,17 @@ public final class JobCommands {
         JobNames.checked("JOB", name);
         boolean isPaused = get(() -> store.isPaused(name));
         if (!isPaused && !get(() -> store.hasRuns(name))) {
-            throw unknown(name);
+            throw unknown(name, "");
         }
         return isPaused;
     }
 
-    private RollcallException unknown(String name) {
+    private RollcallException unknown(String name, String advice) {
         return new RollcallException(
                 ExitCode.CONFIG,
                 "there is no job " + Printable.quote(name) + " in " + store.name()
-                        + "; 'clustercron jobs' lists the jobs; if the job uses another store, name it with --store");
+                        + "; 'clustercron jobs' lists the jobs; if the job uses another store, name it with --store"
+                        + advice);
     }
 
     private <T> T get(Supplier<T> request) {

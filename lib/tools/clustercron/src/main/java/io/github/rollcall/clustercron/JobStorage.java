@@ -5,9 +5,11 @@ import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.clustercron.internal.jobs.JobStore;
 import io.github.rollcall.clustercron.internal.stores.StoreChoice;
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.internal.EtcdChecks;
+import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
-import java.time.InstantSource;
+import io.github.rollcall.tool.internal.Timeline;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -44,17 +46,14 @@ public final class JobStorage implements AutoCloseable {
         this.aws = aws;
     }
 
-    /** Rejects options that do not fit this store. Every node does this, although only the master opens the store. */
+    /** Rejects options that do not fit this store. Every node does this, even if it never opens the store. */
     void checkUseBy(CronOptions job) {
         if (job.usesStore()) {
-            StoreChoice choice = choice();
-            if (job.noOverlap) {
-                choice.requireLocks();
-            }
+            var unused = choice();
         } else if (isSetByOption()) {
-            throw new RollcallException(ExitCode.USAGE, "--store requires --job or --slot");
+            throw new RollcallException(ExitCode.USAGE, "--store requires --job");
         } else {
-            options.checkUnusedWithout("--job or --slot");
+            options.checkUnusedWithout("--job");
         }
     }
 
@@ -83,11 +82,14 @@ public final class JobStorage implements AutoCloseable {
     }
 
     JobStore open() {
-        return choice().open(this::etcd, aws, InstantSource.system());
+        return choice().open(this::etcd, aws, Timeline.system());
     }
 
-    /** Adds a remedy to a failure to reach etcd if no store was chosen, because the jobs may be in S3. */
+    /** Adds a remedy to a missing right in etcd. It also adds one if etcd is unreachable and no store was chosen, because the jobs may be in S3. */
     RollcallException explained(RollcallException failure) {
+        if (failure.exit() == ExitCode.REFUSED && EtcdRefusal.PERMISSION_DENIED.caused(failure)) {
+            return RollcallException.withRemedy(failure.exit(), failure.problem(), EtcdChecks.RIGHTS, failure);
+        }
         return value.isEmpty() && failure.exit() == ExitCode.UNAVAILABLE
                 ? new RollcallException(
                         failure.exit(),

@@ -3,16 +3,13 @@ package io.github.rollcall.clustercron.internal.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.check.internal.Finding;
-import io.github.rollcall.clustercron.internal.run.JobCommand;
 import io.github.rollcall.clustercron.internal.run.SlotLength;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.ZoneId;
-import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,61 +54,5 @@ class HostChecksTest {
         assertThat(TimeZoneCheck.of(SlotLength.parse(length), zone, Map.of("TZ", host))
                         .result())
                 .hasToString(result);
-    }
-
-    @Test
-    void aRedirectionIsCorrectedWithoutChangingASharedDirectory(@TempDir Path shared) {
-        assertThat(problemsOf("job > " + shared)).singleElement().satisfies(finding -> assertThat(finding.remedy())
-                .startsWith("change the redirection")
-                .doesNotContain("owner", "mode"));
-
-        assertThat(problemsOf("job > " + shared + "/job.log")).isEmpty();
-    }
-
-    private static List<Finding> problemsOf(String line) {
-        return JobCommandCheck.ofLine(JobCommand.of(List.of(line.split(" ")), Map.of("CLUSTERCRON_COMMAND", line)))
-                .stream()
-                .filter(finding -> finding.result() != Finding.Result.OK)
-                .toList();
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '#',
-            quoteCharacter = '"',
-            value = {
-                "job >> DIR/missing/job.log                    # DIR/missing does not exist",
-                "job >'DIR/missing/a b' 2>&1                   # DIR/missing does not exist",
-                "cd /srv && job 2>DIR/missing/$(date +%F).log  # DIR/missing does not exist",
-                "job > DIR                                     # DIR is a directory",
-                "job < DIR/input                               # DIR/input does not exist",
-                "job >> DIR/job.log 2>&1                       #",
-                "job < /etc/passwd >/dev/null 2>/dev/stderr    #",
-                "mkdir -p DIR/logs && job >> DIR/logs/job.log  #",
-                "dump > DIR/dump && load < DIR/dump            #",
-                "job > DIR/$NAME/job.log                       #",
-                "cd /srv && job > logs/job.log                 #",
-                "job '> DIR/missing/job.log'                   #",
-                "rm DIR/*.tmp                                  # 'DIR/*.tmp' in CLUSTERCRON_COMMAND",
-                "rm DIR/log.[0-9]                              # is not expanded",
-                "find DIR -name *.log                          # '*.log' in CLUSTERCRON_COMMAND",
-                "find DIR -name '*.log'                        #",
-                "rm DIR/*.tmp >/dev/null                       #",
-                "ssh db rm DIR/*.tmp                           #",
-                "curl http://[::1]/?a=1                        #",
-            })
-    void aTimersLineThatFailsOrDiffersFromACrontabsIsReported(String text, String warning, @TempDir Path folder) {
-        String line = text.replace("DIR", folder.toString());
-        List<String> words = List.of(line.replace("'", "").split(" "));
-
-        List<Finding> findings = JobCommandCheck.ofLine(JobCommand.of(words, Map.of("CLUSTERCRON_COMMAND", line)));
-
-        assertThat(findings)
-                .filteredOn(finding -> finding.result() != Finding.Result.OK)
-                .hasSize(warning == null ? 0 : 1)
-                .allSatisfy(finding -> {
-                    assertThat(finding.result()).hasToString("warning");
-                    assertThat(finding.detail()).contains(warning.replace("DIR", folder.toString()));
-                });
     }
 }

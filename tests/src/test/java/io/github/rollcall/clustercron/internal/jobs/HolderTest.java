@@ -16,21 +16,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how the log names the run that holds a slot or a lock. */
 class HolderTest {
     @Test
-    void theClaimOfEveryReleaseShowsItsInstanceAndStart() throws IOException {
-        List<Path> releases;
-        try (Stream<Path> folders = Files.list(ToolRunner.root().resolve("tests/src/test/resources/releases"))) {
-            releases = folders.filter(Files::isDirectory).toList();
+    void theClaimOfEveryFormatShowsItsInstanceAndStart() throws IOException {
+        List<Path> formats;
+        try (Stream<Path> folders = Files.list(ToolRunner.root().resolve("tests/src/test/resources/formats"))) {
+            formats = folders.filter(folder -> Files.exists(folder.resolve("etcd-keys.json")))
+                    .toList();
         }
-        assertThat(releases).isNotEmpty();
-        for (Path release : releases) {
-            List<String> claims = JsonParser.parseString(Files.readString(release.resolve("etcd-keys.json")))
+        assertThat(formats).isNotEmpty();
+        for (Path format : formats) {
+            List<String> claims = JsonParser.parseString(Files.readString(format.resolve("etcd-keys.json")))
                     .getAsJsonObject()
                     .entrySet()
                     .stream()
                     .filter(key -> key.getKey().matches("/clustercron/[^.].*"))
                     .map(key -> key.getValue().getAsString())
                     .toList();
-            assertThat(claims).as("%s", release).isNotEmpty().allSatisfy(claim -> assertThat(
+            assertThat(claims).as("%s", format).isNotEmpty().allSatisfy(claim -> assertThat(
                             List.of(Holder.details(claim)).toString())
                     .matches("\\[by, i-\\w+, started, 20[-\\d]+T[:.\\d]+Z]"));
         }

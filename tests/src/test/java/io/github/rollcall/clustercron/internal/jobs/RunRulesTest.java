@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,13 +38,22 @@ class RunRulesTest {
     private final Slot slot = Slot.at(host.instant(), "report", SlotLength.parse("1h"), ZoneOffset.UTC);
     private final List<String> requests = new ArrayList<>();
     private final Map<String, Supplier<Object>> responses = new HashMap<>(Map.of(
-            "JobStore.holderOf", Optional::empty,
-            "JobStore.hasRun", () -> false,
-            "JobStore.isPaused", () -> false,
-            "Lock.acquire", () -> true,
-            "Lock.isHeld", () -> true,
-            "Claim.take", Optional::empty,
-            "Recorder.readStatus", Optional::empty));
+            "JobStore.holderOf",
+            Optional::empty,
+            "JobStore.hasRun",
+            () -> false,
+            "JobStore.isPaused",
+            () -> false,
+            "JobStore.job",
+            () -> new Job("report", Optional.empty(), false, Set.of()),
+            "Lock.acquire",
+            () -> true,
+            "Lock.isHeld",
+            () -> true,
+            "Claim.take",
+            Optional::empty,
+            "Recorder.readStatus",
+            Optional::empty));
     private Optional<Slot> plannedSlot = Optional.of(slot);
     private Turn turn = Turn.NOW;
     private RetryWindow window = RetryWindow.closed(shutdown);
@@ -254,7 +264,23 @@ class RunRulesTest {
     @Test
     void aCommandThatDidNotStartLeavesNoResultInTheClaim() {
         run(mayRetry -> RunResult.notStarted(127));
-        assertThat(requests).containsOnlyOnce("Claim.release").doesNotContain("Claim.recordEnd");
+        assertThat(requests)
+                .containsOnlyOnce("Claim.release")
+                .doesNotContain("Claim.recordEnd")
+                .containsSubsequence("Recorder.recordEnd", "Claim.release", "Recorder.cleanUp");
+    }
+
+    @ParameterizedTest(name = "exit code {0}")
+    @CsvSource({"65, true", "69, false"})
+    void aStandbyNeedsTheStatusUnlessItIsMalformed(int exit, boolean runs) {
+        turn = new Turn(host.instant(), () -> true);
+        fail("JobStore.job", exit, 999);
+
+        if (runs) {
+            assertThat(run()).isPresent();
+        } else {
+            assertThatThrownBy(this::run).hasMessageContaining("JobStore.job");
+        }
     }
 
     @Test

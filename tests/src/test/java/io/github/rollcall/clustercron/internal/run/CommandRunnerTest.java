@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,7 +49,7 @@ class CommandRunnerTest {
                 List.of("sh", "-c", "echo ERROR >&2; seq 100000; exit 1"),
                 Set.of(CommandSettings.Feature.KEEP_OUTPUT),
                 Optional.empty(),
-                OptionalInt.empty(),
+                124,
                 0,
                 Duration.ZERO);
 
@@ -61,8 +60,7 @@ class CommandRunnerTest {
     }
 
     private CommandRunner failing(Optional<Duration> timeout) {
-        CommandSettings settings =
-                new CommandSettings(List.of("false"), Set.of(), timeout, OptionalInt.empty(), 1, Duration.ZERO);
+        CommandSettings settings = new CommandSettings(List.of("false"), Set.of(), timeout, 124, 1, Duration.ZERO);
         return new CommandRunner(settings, Optional.of(slot), clock.shutdown(), clock.host());
     }
 }

@@ -1,5 +1,6 @@
 package io.github.rollcall.clustercron.internal.run;
 
+import static io.github.rollcall.clustercron.internal.run.OutputTail.CUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -17,29 +18,33 @@ class OutputTailTest {
             all.append(chunk);
             tail.appendOutput((chunk + "unused").getBytes(StandardCharsets.UTF_8), chunk.length());
 
-            assertThat(tail.text()).isEqualTo(all.substring(Math.max(0, all.length() - OutputTail.SIZE)));
+            assertThat(tail.text())
+                    .isEqualTo(
+                            all.length() <= OutputTail.SIZE
+                                    ? all.toString()
+                                    : CUT + all.substring(all.length() - OutputTail.SIZE + CUT.length()));
         }
     }
 
     @Test
     void aCharacterThatIsCutInHalfIsDropped() {
-        byte[] bytes = "€".repeat(4_000).getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = ("€".repeat(4_000) + "a").getBytes(StandardCharsets.UTF_8);
         OutputTail tail = new OutputTail();
 
         tail.appendOutput(bytes, bytes.length);
 
-        assertThat(tail.text()).isEqualTo("€".repeat(3_333));
+        assertThat(tail.text()).isEqualTo(CUT + "€".repeat(3_324) + "a");
     }
 
     @Test
     void theEndOfStderrIsKeptExactlyOnceWhereverItIs() {
-        for (int after = OutputTail.SIZE - 20; after < OutputTail.SIZE + 20; after++) {
+        for (int after = OutputTail.SIZE - 50; after < OutputTail.SIZE + 20; after++) {
             OutputTail tail = new OutputTail();
             tail.appendOutput(new byte[OutputTail.SIZE], OutputTail.SIZE);
             tail.appendError("ERROR".getBytes(StandardCharsets.UTF_8), 5);
             tail.appendOutput("o".repeat(after).getBytes(StandardCharsets.UTF_8), after);
 
-            assertThat(tail.text()).hasSize(OutputTail.SIZE).matches("\0*ERROR\n?o+");
+            assertThat(tail.text()).hasSize(OutputTail.SIZE).startsWith(CUT).matches(".*\n\0*ERROR\n?o+");
         }
     }
 
@@ -48,9 +53,9 @@ class OutputTailTest {
         OutputTail tail = new OutputTail();
         byte[] error = ("€".repeat(9_000) + "\n").getBytes(StandardCharsets.UTF_8);
         tail.appendError(error, error.length);
-        assertThat(tail.text()).isEqualTo("€".repeat(3_333) + "\n");
+        assertThat(tail.text()).isEqualTo(CUT + "€".repeat(3_324) + "\n");
 
         tail.appendOutput("o".repeat(20_000).getBytes(StandardCharsets.UTF_8), 20_000);
-        assertThat(tail.text()).isEqualTo("€".repeat(666) + "\n" + "o".repeat(7_999));
+        assertThat(tail.text()).isEqualTo(CUT + "€".repeat(666) + "\n" + "o".repeat(7_974));
     }
 }

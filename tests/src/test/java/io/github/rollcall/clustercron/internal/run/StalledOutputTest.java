@@ -1,5 +1,6 @@
 package io.github.rollcall.clustercron.internal.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.ByteArrayInputStream;
@@ -22,7 +23,9 @@ class StalledOutputTest {
                     new OutputTail()::appendOutput,
                     destination);
 
-            assertTimeoutPreemptively(Duration.ofMinutes(1), () -> pump.drain(Duration.ofMillis(100)));
+            assertThat(assertTimeoutPreemptively(Duration.ofMinutes(1), () -> pump.drain(Duration.ofMillis(100))))
+                    .as("the output is complete")
+                    .isFalse();
         }
     }
 }

@@ -14,7 +14,6 @@ import io.github.rollcall.clustercron.internal.jobs.RunIdentity;
 import io.github.rollcall.clustercron.internal.jobs.RunReporter;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.harness.EtcdProxy;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.tool.Shutdown;
@@ -22,7 +21,6 @@ import io.github.rollcall.tool.internal.Retry;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -48,8 +46,8 @@ class EtcdRecorderTest {
         etcd.close();
     }
 
-    private static RunReporter started(EtcdConnection connection, Optional<Duration> retention, Duration ttl) {
-        RunReporter reporter = reporter(connection, new Recording(new Expectation.Unchanged(), retention), ttl);
+    private static RunReporter started(EtcdConnection connection, Duration ttl) {
+        RunReporter reporter = reporter(connection, new Recording(new Expectation.Unchanged(), Optional.empty()), ttl);
         reporter.started();
         return reporter;
     }
@@ -66,7 +64,7 @@ class EtcdRecorderTest {
     }
 
     private RunReporter started() {
-        return started(proxied, Optional.empty(), EtcdJobStore.TTL);
+        return started(proxied, EtcdJobStore.TTL);
     }
 
     private Job job() {
@@ -100,8 +98,8 @@ class EtcdRecorderTest {
 
     @Test
     void aRunThatIsRecordedMeanwhileIsNotOverwritten() {
-        proxy.pass("kv/txn").meanwhile("kv/txn", () -> started(direct, Optional.empty(), EtcdJobStore.TTL)
-                .ended(SUCCESS, retry()));
+        proxy.pass("kv/txn")
+                .meanwhile("kv/txn", () -> started(direct, EtcdJobStore.TTL).ended(SUCCESS, retry()));
 
         started().ended(SUCCESS, retry());
 
@@ -110,7 +108,7 @@ class EtcdRecorderTest {
 
     @Test
     void aRunIsLostWhenItsNodeStopsRenewing() {
-        RunReporter recorder = started(proxied, Optional.empty(), Duration.ofSeconds(2));
+        RunReporter recorder = started(proxied, Duration.ofSeconds(2));
         await().atMost(LONG).until(() -> job().status().isPresent());
 
         proxy.close();
@@ -123,28 +121,5 @@ class EtcdRecorderTest {
     @ValueSource(strings = {"a", "a/b", "%2F", "%252F/%", "/", "ü b"})
     void aNameIsRecoveredFromItsKeys(String name) {
         assertThat(JobKeys.jobOf(JobKeys.of(name).running("1"))).contains(name);
-    }
-
-    @Test
-    void aRunByHandDoesNotMakeAnExpectedJobExpire() {
-        Recording expected = new Recording(new Expectation.Every(Duration.ofDays(30)), Optional.empty());
-        reporter(direct, expected, EtcdJobStore.TTL).ended(SUCCESS, retry());
-
-        started(direct, Optional.of(Duration.ofDays(7)), EtcdJobStore.TTL).ended(SUCCESS, retry());
-
-        assertThat(direct.all("/clustercron/")).hasSize(3).allMatch(entry -> entry.lease() == 0);
-    }
-
-    @Test
-    void theRunsOfAnUnnamedJobExpireAndShareALease() {
-        for (int i = 0; i < 3; i++) {
-            started(direct, Optional.of(Duration.ofDays(7)), EtcdJobStore.TTL).ended(SUCCESS, retry());
-        }
-
-        List<EtcdEntry> all = direct.all("/clustercron/");
-        assertThat(all).hasSize(4);
-        assertThat(all.stream().map(EtcdEntry::lease).distinct())
-                .singleElement()
-                .isNotEqualTo(0L);
     }
 }

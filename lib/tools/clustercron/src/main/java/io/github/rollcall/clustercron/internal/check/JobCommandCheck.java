@@ -3,7 +3,6 @@ package io.github.rollcall.clustercron.internal.check;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.clustercron.internal.run.JobCommand;
-import io.github.rollcall.clustercron.internal.run.Redirection;
 import io.github.rollcall.clustercron.internal.run.RemoteWork;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
@@ -18,9 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -42,69 +39,27 @@ public final class JobCommandCheck {
      * @param timeout the value of {@code --timeout}
      */
     public static void add(Checklist list, JobCommand command, Optional<Duration> timeout) {
-        command.programs()
-                .forEach(name ->
-                        list.add("command", () -> of(name, command.path().value())));
-        ofLine(command).forEach(finding -> list.report("command line", finding));
-        command.remoteWork().forEach(work -> list.report("work elsewhere", remote(work, timeout)));
-    }
-
-    /** Returns a warning if the job runs in a systemd unit that sets no {@code HOME}. systemd sets it only with {@code User=}. */
-    public static Optional<Finding> ofHome(Map<String, String> variables) {
-        boolean isInUnit = variables.containsKey("INVOCATION_ID");
-        return isInUnit && variables.getOrDefault("HOME", "").isEmpty()
-                ? Optional.of(Finding.warning(
-                        "the job has no HOME, unlike under cron, so $HOME/backups means /backups",
-                        "a drop-in with User= can change where an existing job writes, so follow"
-                                + " docs/clustercron.md#with-a-systemd-timer"))
-                : Optional.empty();
-    }
-
-    /** Returns the findings about the text of the command. */
-    static List<Finding> ofLine(JobCommand command) {
-        List<Finding> findings = new ArrayList<>();
-        syntax(command).ifPresent(findings::add);
-        command.dependenceOnScript().ifPresent(text -> findings.add(Finding.warning(text, JobCommand.EXPLICIT_SHELL)));
-        command.literalWildcard().ifPresent(text -> findings.add(Finding.warning(text, JobCommand.REMEDY)));
-        command.redirections().stream()
-                .flatMap(redirection -> problem(redirection).stream())
-                .distinct()
-                .forEach(problem -> findings.add(Finding.warning(
-                        problem + ", so the shell does not start the command that is redirected",
-                        "change the redirection, or create the path for this user")));
-        return findings;
-    }
-
-    private static Optional<String> problem(Redirection redirection) {
-        Path target;
-        try {
-            target = Path.of(redirection.target());
-        } catch (InvalidPathException notInThisLocale) {
-            return Optional.empty();
+        if (command.isEmpty()) {
+            return;
         }
-        Path required = Path.of(redirection.required());
-        if (Files.notExists(required)) {
-            return Optional.of(required + " does not exist");
+        Optional<RollcallException> refusal = command.refusal();
+        if (refusal.isPresent()) {
+            list.report("command", Finding.failed(refusal.get()));
+            return;
         }
-        if (redirection.direction() == Redirection.Direction.INPUT) {
-            return Files.isReadable(target) ? Optional.empty() : Optional.of(target + " is not readable for this user");
+        list.add("command", () -> of(command.words().get(0), command.path().value()));
+        if (command.needsShell()) {
+            list.report(
+                    "command line",
+                    Finding.notChecked("bash runs the line, so its programs and files are not checked"));
         }
-        if (Files.isDirectory(target)) {
-            return Optional.of(target + " is a directory");
-        }
-        Path written = Files.exists(target) ? target : required;
-        return Files.isWritable(written) ? Optional.empty() : Optional.of(written + " is not writable for this user");
-    }
-
-    private static Optional<Finding> syntax(JobCommand command) {
-        return command.shellSyntax()
-                .map(text -> Finding.ok(
-                        command.words().get(0) + " runs the whole line, because it contains " + Printable.quote(text)))
-                .or(() -> command.doubt().map(doubt -> Finding.warning(doubt, JobCommand.REMEDY)))
-                .or(() -> command.operatorArgument()
-                        .map(text -> Finding.warning(
+        command.operatorArgument()
+                .ifPresent(text -> list.report(
+                        "command line",
+                        Finding.warning(
                                 Printable.quote(text) + " is passed as an argument, and no shell interprets it",
-                                "write sh -c 'COMMAND' if it is meant for a shell")));
+                                "if it is meant for a shell, put the whole command in one pair of quotes")));
+        command.remoteWork().ifPresent(work -> list.report("work elsewhere", remote(work, timeout)));
     }
 
     private static Finding remote(RemoteWork work, Optional<Duration> timeout) {

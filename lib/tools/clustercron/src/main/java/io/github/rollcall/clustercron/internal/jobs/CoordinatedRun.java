@@ -2,6 +2,7 @@ package io.github.rollcall.clustercron.internal.jobs;
 
 import io.github.rollcall.clustercron.internal.run.RetryWindow;
 import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.NullMarked;
  * <p>A standby stops watching a claim if the store shows that the command has run. etcd shows that in the claim, and S3 in the
  * history. If another run holds the lock of {@code --no-overlap}, the node tries once more after 2 seconds.
  *
+ * <p>A standby takes no slot while an earlier run is going. The master may have skipped the slot for that reason, because {@code
+ * flock} or a timer does not start a job twice on one node.
+ *
  * <p>A standby polls the slot every 2 seconds. A claim is not final, because a node releases it if the command does not start.
  * A node with {@code --grace} that finds a claim therefore watches it for 10 seconds, but not beyond the end of the slot. A
  * release after these 10 seconds is missed.
@@ -33,23 +37,27 @@ import org.jspecify.annotations.NullMarked;
 public final class CoordinatedRun {
     private static final Duration PAUSE_CHECK_VALID_FOR = Duration.ofSeconds(3);
 
-    /**
-     * What a node waits for before it takes the job. The master waits for nothing.
-     *
-     * @param hasGrace true if the node takes over from another run that claims the slot and then releases it
-     */
-    public record Turn(Instant opensAt, BooleanSupplier isEligible, boolean hasGrace) {
-        /** The turn of the master without {@code --grace}. */
-        public static final Turn NOW = new Turn(Instant.EPOCH, () -> true, false);
+    /** The part that a node has in a slot. */
+    public enum Role {
+        MASTER,
+        /** The master of a job with a grace period. It takes over from another run that claims the slot and then releases it. */
+        MASTER_WITH_GRACE,
+        STANDBY
+    }
 
-        /** Returns the turn of the master with {@code --grace}. */
+    /** What a node waits for before it takes the job. The master waits for nothing. */
+    public record Turn(Instant opensAt, BooleanSupplier isEligible, Role role) {
+        /** The turn of the master without a grace period. */
+        public static final Turn NOW = new Turn(Instant.EPOCH, () -> true, Role.MASTER);
+
+        /** Returns the turn of the master with a grace period. */
         public static Turn nowWithGrace(BooleanSupplier isEligible) {
-            return new Turn(Instant.EPOCH, isEligible);
+            return new Turn(Instant.EPOCH, isEligible, Role.MASTER_WITH_GRACE);
         }
 
-        /** Creates a turn with {@code --grace}. */
+        /** Creates the turn of a standby. */
         public Turn(Instant opensAt, BooleanSupplier isEligible) {
-            this(opensAt, isEligible, true);
+            this(opensAt, isEligible, Role.STANDBY);
         }
     }
 
@@ -57,7 +65,7 @@ public final class CoordinatedRun {
     private enum Attempt {
         TAKEN,
         SLOT_IS_HELD,
-        LOCK_IS_HELD,
+        EARLIER_RUN,
         NOT_ALLOWED
     }
 
@@ -71,6 +79,7 @@ public final class CoordinatedRun {
     private final Timeline timeline;
     private final Log log = Log.of("clustercron");
     private long pauseCheckedAt;
+    private Skip skip = Skip.SLOT_IS_TAKEN;
     private Optional<RunReporter> reporter = Optional.empty();
 
     public CoordinatedRun(JobStore store, JobPlan plan, String instance, Shutdown shutdown, Timeline timeline) {
@@ -116,10 +125,22 @@ public final class CoordinatedRun {
 
         // These steps share one deadline, so an outage delays the exit only once.
         Retry retry = despiteSignals();
-        release(retry);
-        claim.ifPresent(c -> runOrWarn(retry, "could not record the end of the run", () -> c.recordEnd(result)));
-        reporter.ifPresent(r -> r.ended(result, retry));
+        if (result.hasStarted()) {
+            release(retry);
+            claim.ifPresent(c -> runOrWarn(retry, "could not record the end of the run", () -> c.recordEnd(result)));
+            reporter.ifPresent(r -> r.ended(result, retry));
+        } else {
+            // A standby that finds the slot free must not take this run for an earlier run that is still going.
+            reporter.ifPresent(r -> r.ended(result, retry));
+            release(retry);
+        }
+        reporter.ifPresent(RunReporter::cleanUp);
         return Optional.of(result);
+    }
+
+    /** Returns why {@link #run} has skipped the job, unless a signal was the reason. */
+    public Skip skip() {
+        return skip;
     }
 
     /** Prepares the record of the run. Returns false if the command has already run under another setting for its slots. */
@@ -165,12 +186,12 @@ public final class CoordinatedRun {
     /** With {@code --grace}, a node tries again if another run gives up the slot or the lock without starting its command. */
     private boolean takeTurn(Turn turn) {
         Attempt attempt = attempt(turn);
-        for (int lockRetries = 0; turn.hasGrace() && claim.isPresent(); attempt = attempt(turn)) {
-            // Each attempt of a standby calls AWS, so a lock that an earlier run holds is tried only once more.
+        for (int retries = 0; turn.role() != Role.MASTER && claim.isPresent(); attempt = attempt(turn)) {
+            // Each attempt of a standby calls AWS, so it looks only once more for the end of an earlier run.
             boolean isWorthRetrying =
                     switch (attempt) {
                         case SLOT_IS_HELD -> claim.get().awaitRelease();
-                        case LOCK_IS_HELD -> lockRetries++ == 0 && shutdown.sleepUnlessStopped(SlotClaim.STANDBY_POLL);
+                        case EARLIER_RUN -> retries++ == 0 && shutdown.sleepUnlessStopped(SlotClaim.STANDBY_POLL);
                         case TAKEN, NOT_ALLOWED -> false;
                     };
             if (!isWorthRetrying) {
@@ -183,15 +204,22 @@ public final class CoordinatedRun {
 
     /** The lock is taken before the slot, so a run that is skipped because of an earlier run leaves the slot free. */
     private Attempt attempt(Turn turn) {
+        skip = Skip.SLOT_IS_TAKEN;
         if (!claim.map(c -> c.isFreeUntil(turn.opensAt())).orElse(true)) {
             return Attempt.SLOT_IS_HELD;
         }
-        if (!turn.isEligible().getAsBoolean() || isPaused(retryInWindow())) {
+        if (!turn.isEligible().getAsBoolean()) {
+            skip = Skip.NOT_IN_SERVICE;
+            return Attempt.NOT_ALLOWED;
+        }
+        if (isPaused(retryInWindow())) {
             return Attempt.NOT_ALLOWED;
         }
         pauseCheckedAt = timeline.nanoTime();
-        if (!lock.map(l -> retryInWindow().get(l::acquire)).orElse(true)) {
-            return Attempt.LOCK_IS_HELD;
+        if ((turn.role() == Role.STANDBY && isEarlierRunGoing())
+                || !lock.map(l -> retryInWindow().get(l::acquire)).orElse(true)) {
+            skip = Skip.EARLIER_RUN;
+            return Attempt.EARLIER_RUN;
         }
         if (claim.map(SlotClaim::claim).orElse(true)) {
             return Attempt.TAKEN;
@@ -200,13 +228,33 @@ public final class CoordinatedRun {
         return lock.isPresent() ? Attempt.NOT_ALLOWED : Attempt.SLOT_IS_HELD;
     }
 
+    /** A malformed status shows no run, and must not stop the job. The next run replaces it. */
+    private boolean isEarlierRunGoing() {
+        Optional<RunRecord> running;
+        try {
+            running = retryInWindow().get(() -> store.job(identity.job())).runningRun();
+        } catch (RollcallException e) {
+            if (e.exit() != ExitCode.DATA) {
+                throw e;
+            }
+            return false;
+        }
+        running.ifPresent(run -> log.info(
+                Skip.EARLIER_RUN.message(), "job", identity.job(), "by", run.instance(), "started", run.started()));
+        return running.isPresent();
+    }
+
     /** A claim can take up to a minute, and the job may have been paused in that time. */
     private boolean isPausedSinceLastCheck() {
         return timeline.since(pauseCheckedAt).compareTo(PAUSE_CHECK_VALID_FOR) > 0 && isPausedAsFarAsKnown();
     }
 
     private boolean holdsLock() {
-        return lock.map(l -> retry().get(l::isHeld)).orElse(true);
+        boolean isHeld = lock.map(l -> retry().get(l::isHeld)).orElse(true);
+        if (!isHeld) {
+            skip = Skip.EARLIER_RUN;
+        }
+        return isHeld;
     }
 
     /** A retry needs the lock if there is one. Otherwise an outage of the store does not prevent it. */
@@ -232,7 +280,8 @@ public final class CoordinatedRun {
     private boolean isPaused(Retry retry) {
         boolean isPaused = retry.get(() -> store.isPaused(identity.job()));
         if (isPaused) {
-            log.info("not run: the job is paused", "job", identity.job());
+            skip = Skip.PAUSED;
+            log.info(skip.message(), "job", identity.job());
         }
         return isPaused;
     }

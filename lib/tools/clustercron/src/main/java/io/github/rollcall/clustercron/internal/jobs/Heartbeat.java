@@ -18,6 +18,9 @@ public record Heartbeat(Duration interval, Duration lostAfter) {
     /** The longest time for which a dead run may show as running, in any store. */
     public static final Duration LONGEST = Duration.ofMinutes(2);
 
+    /** The time after which a confirmation that has failed is repeated. */
+    public static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
+
     public Heartbeat {
         if (lostAfter.compareTo(LONGEST) > 0 || DurationMath.times(interval, 2).compareTo(lostAfter) > 0) {
             throw new IllegalArgumentException("a confirmation must last from two intervals to " + LONGEST);

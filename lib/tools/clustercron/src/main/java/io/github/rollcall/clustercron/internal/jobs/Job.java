@@ -31,6 +31,14 @@ public record Job(String name, Optional<JobStatus> status, boolean isPaused, Set
                 .reduce((older, newer) -> newer);
     }
 
+    /** Returns a run that has not ended and whose node is alive. */
+    public Optional<RunRecord> runningRun() {
+        return status.stream()
+                .flatMap(JobStatus::withoutEnd)
+                .filter(run -> stateOf(run) == JobState.RUNNING)
+                .findFirst();
+    }
+
     /** Returns true if the job is overdue, whatever the result of its latest run is. A paused job is never overdue. */
     boolean isOverdue(Instant now) {
         return !isPaused() && status.filter(s -> s.isOverdue(now)).isPresent();

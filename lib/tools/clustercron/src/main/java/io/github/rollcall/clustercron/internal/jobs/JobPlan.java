@@ -21,6 +21,6 @@ public record JobPlan(
     /** Returns how a run that starts at the given time is recorded. */
     Recording recordingAt(Instant start) {
         Optional<SlotRun> slotRun = slot.flatMap(current -> command.map(digest -> SlotRun.of(digest, start, current)));
-        return new Recording(recording.expectation(), recording.retention(), slotRun);
+        return new Recording(recording.expectation(), slotRun);
     }
 }

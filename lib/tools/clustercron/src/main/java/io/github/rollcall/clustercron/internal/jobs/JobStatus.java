@@ -18,10 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param lastExit the exit code of the run that ended last
  * @param lastSuccess when a run last exited with 0
  * @param expectEveryMillis the {@code --expect-every} of the last run that had this option
- * @param renewLeaseAt when the records in etcd need a new lease, or null if they do not expire
- * @param unfinished the runs in the history, other than {@code latest}, whose end is not recorded, oldest first. Versions before
- *     0.5.0 drop this list when they write the status, so it never contains a run whose end such a version has recorded.
- * @param lastSlotRun the last start of a command in a slot. Versions before 0.5.0 drop it too.
+ * @param unfinished the runs in the history, other than {@code latest}, whose end is not recorded, oldest first. An old status lacks
+ *     this list.
+ * @param lastSlotRun the last start of a command in a slot
  */
 @NullMarked
 public record JobStatus(
@@ -31,7 +30,6 @@ public record JobStatus(
         @Nullable Integer lastExit,
         @Nullable Instant lastSuccess,
         @Nullable Long expectEveryMillis,
-        @Nullable Instant renewLeaseAt,
         List<RunRecord> unfinished,
         @Nullable SlotRun lastSlotRun) {
     /** The number of runs in a history. With the largest output, they still fit into one gRPC response of 4 MiB. */
@@ -46,8 +44,7 @@ public record JobStatus(
 
     /** Returns the status of a job before its first run is recorded. */
     public static JobStatus before(RunRecord first) {
-        return new JobStatus(
-                first.started(), List.of(), first.withoutOutput(), null, null, null, null, List.of(), null);
+        return new JobStatus(first.started(), List.of(), first.withoutOutput(), null, null, null, List.of(), null);
     }
 
     /** Adds a run to the history and drops the oldest runs beyond the limit. */
@@ -60,15 +57,7 @@ public record JobStatus(
                 withoutEnd().filter(other -> kept.contains(other.run())).toList();
         kept.add(run.run());
         return new JobStatus(
-                firstRun,
-                kept,
-                run.withoutOutput(),
-                lastExit,
-                lastSuccess,
-                expectEveryMillis,
-                renewLeaseAt,
-                earlier,
-                lastSlotRun);
+                firstRun, kept, run.withoutOutput(), lastExit, lastSuccess, expectEveryMillis, earlier, lastSlotRun);
     }
 
     /** Records the end of a run. A run that has not ended changes nothing. */
@@ -83,8 +72,7 @@ public record JobStatus(
         List<RunRecord> others = unfinished.stream()
                 .filter(other -> !other.run().equals(run.run()))
                 .toList();
-        return new JobStatus(
-                firstRun, runs, shown, end.exit(), success, expectEveryMillis, renewLeaseAt, others, lastSlotRun);
+        return new JobStatus(firstRun, runs, shown, end.exit(), success, expectEveryMillis, others, lastSlotRun);
     }
 
     /** Applies the expectation of a run. */
@@ -95,8 +83,7 @@ public record JobStatus(
         Long millis = expectation instanceof Expectation.Every every
                 ? every.interval().toMillis()
                 : null;
-        return new JobStatus(
-                firstRun, runs, latest, lastExit, lastSuccess, millis, renewLeaseAt, unfinished, lastSlotRun);
+        return new JobStatus(firstRun, runs, latest, lastExit, lastSuccess, millis, unfinished, lastSlotRun);
     }
 
     /** Notes the slot of a run, unless a later run is noted. A run that could not start its command leaves no note. */
@@ -106,18 +93,12 @@ public record JobStatus(
         }
         RunRecord.End end = run.end();
         SlotRun noted = end != null && end.attempts() == 0 ? null : slotRun;
-        return new JobStatus(
-                firstRun, runs, latest, lastExit, lastSuccess, expectEveryMillis, renewLeaseAt, unfinished, noted);
+        return new JobStatus(firstRun, runs, latest, lastExit, lastSuccess, expectEveryMillis, unfinished, noted);
     }
 
     /** Returns the runs that are going or lost, oldest first. */
     Stream<RunRecord> withoutEnd() {
         return Stream.concat(unfinished.stream(), Stream.of(latest).filter(run -> run.end() == null));
-    }
-
-    public JobStatus withRenewal(@Nullable Instant renewAt) {
-        return new JobStatus(
-                firstRun, runs, latest, lastExit, lastSuccess, expectEveryMillis, renewAt, unfinished, lastSlotRun);
     }
 
     /** Returns true if the last success is older than expected. A job that never succeeded counts from its first run. */

@@ -46,11 +46,7 @@ public interface JobStore {
 
     Claim claim(Slot slot, RunIdentity run);
 
-    /**
-     * Returns the lock of {@code --no-overlap}.
-     *
-     * @throws RollcallException with {@link ExitCode#USAGE} if the store has no locks
-     */
+    /** Returns the lock of {@code --no-overlap}. */
     Lock lock(RunIdentity run);
 
     /** Returns the recorder for a run. */

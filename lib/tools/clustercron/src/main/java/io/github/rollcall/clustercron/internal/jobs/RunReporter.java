@@ -15,7 +15,6 @@ import org.jspecify.annotations.NullMarked;
 /** Reports the start, the heartbeats and the end of one run to any store. A failure never affects the job. Thread-safe. */
 @NullMarked
 public final class RunReporter {
-    private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
     private final JobStore.Recorder recorder;
     private final Timeline timeline;
@@ -47,7 +46,7 @@ public final class RunReporter {
         Duration interval = recorder.heartbeat().interval();
         boolean isConfirmed = isStartRecorded;
         while (!ended.isDone()) {
-            timeline.await(isConfirmed ? interval : min(List.of(interval, AFTER_FAILURE)), ended);
+            timeline.await(isConfirmed ? interval : min(List.of(interval, Heartbeat.AFTER_FAILURE)), ended);
             try {
                 confirmUnlessEnded();
                 isConfirmed = true;
@@ -75,6 +74,10 @@ public final class RunReporter {
         } catch (RollcallException e) {
             log.error("could not record the result in the history: " + e.getMessage());
         }
+    }
+
+    /** Deletes what is no longer needed after the end is recorded. */
+    public void cleanUp() {
         try {
             recorder.cleanUp();
         } catch (RollcallException e) {

@@ -141,11 +141,9 @@ public final class SlotClaim {
         return result;
     }
 
-    /** Notes the result in the claim. It makes one attempt. */
+    /** Notes the result of a command that has started in the claim. It makes one attempt. */
     public void recordEnd(RunResult result) {
-        if (result.hasStarted()) {
-            claim.recordEnd(result);
-        }
+        claim.recordEnd(result);
     }
 
     /** Frees the slot for other nodes if this run claimed it and did not start the command. It makes one attempt. */

@@ -9,17 +9,12 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.SearchPath;
 import io.github.rollcall.tool.internal.Timeline;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class CommandRunner {
-    /** How long a command that timed out has between TERM and KILL. */
+    /** How long the processes of a run have between TERM and KILL. */
     private static final Duration TIME_TO_EXIT = Duration.ofSeconds(10);
 
     private static final Duration POLL = Duration.ofSeconds(1);
@@ -41,7 +36,8 @@ public final class CommandRunner {
     private final Optional<Slot> slot;
     private final Shutdown shutdown;
     private final Timeline time;
-    private final OutputTail tail = new OutputTail();
+    private final JobOutput output = new JobOutput();
+    private final boolean isService = Supervisor.isSystemd();
     private final Log log = Log.of("clustercron");
     private volatile OrphanGuard guard = OrphanGuard.none();
     private volatile @Nullable RunProcesses processes;
@@ -114,7 +110,7 @@ public final class CommandRunner {
         if (preparation.isPresent() && !isProgramMissing()) {
             preparation.get().run();
         }
-        if (settings.has(Feature.EXCLUSIVE)) {
+        if (needsGuard()) {
             guard = OrphanGuard.start();
         }
         RunProcesses all = new RunProcesses(guard::watch);
@@ -128,9 +124,19 @@ public final class CommandRunner {
         }
         // The run is over, so a later signal must not reach a daemon that it has started.
         processes = null;
-        guard.release();
+        if (stoppedRun.isEmpty()) {
+            guard.release();
+        }
         reportFailure(result);
-        return hasTimedOut ? result.timedOut(settings.timeoutExitCode().orElse(result.exit())) : result;
+        output.loss().ifPresent(log::error);
+        if (hasTimedOut) {
+            return result.timedOut(settings.timeoutExitCode());
+        }
+        return output.loss().isPresent() && result.exit() == ExitCode.OK ? result.withExit(ExitCode.CONFIG) : result;
+    }
+
+    private boolean needsGuard() {
+        return settings.has(Feature.EXCLUSIVE) || isService;
     }
 
     private boolean isProgramMissing() {
@@ -147,7 +153,7 @@ public final class CommandRunner {
         do {
             try {
                 int exit = attempt(all, begin);
-                result = new RunResult(exit, result.attempts() + 1, time.since(begin), tail.text());
+                result = new RunResult(exit, result.attempts() + 1, time.since(begin), output.text());
             } catch (RollcallException notStarted) {
                 log.trace(notStarted);
                 if (!shutdown.isRequested()) {
@@ -212,19 +218,10 @@ public final class CommandRunner {
      * @throws RollcallException if the command was not started
      */
     private int attempt(RunProcesses all, long begin) {
-        if (settings.has(Feature.EXCLUSIVE)) {
+        if (needsGuard()) {
             OrphanGuard.prepareReaper();
         }
-        CompletableFuture<Optional<Process>> started = new CompletableFuture<>();
-        List<OutputPump> pumps = settings.has(Feature.KEEP_OUTPUT) ? pumpOutput(started) : List.of();
-        ChildProcess process;
-        try {
-            process = start(all);
-            started.complete(Optional.of(process.process()));
-        } finally {
-            // If the command was not started, this ends the pumps.
-            started.complete(Optional.empty());
-        }
+        ChildProcess process = start(all);
         long attemptBegin = time.nanoTime();
         CompletableFuture<Integer> ended = process.ended();
         log.info("started", "command", command.get(0), "pid", process.process().pid());
@@ -237,7 +234,7 @@ public final class CommandRunner {
         if (hasTimedOut || shutdown.isRequested() || isDeathBySignal(exit)) {
             awaitLeftovers(all, begin);
         }
-        pumps.forEach(OutputPump::drain);
+        output.drain();
         return exit;
     }
 
@@ -250,26 +247,11 @@ public final class CommandRunner {
             throw new RollcallException(stopped(), "a signal arrived before the command started");
         }
         ChildProcess started = settings.has(Feature.KEEP_OUTPUT)
-                ? ChildProcess.startGroupPiped(command)
-                : ChildProcess.startGroup(command, settings.has(Feature.SHOW_OUTPUT));
+                ? output.start(command)
+                : ChildProcess.startGroup(command, /* output= */ true);
         child = started;
         all.add(started);
         return started;
-    }
-
-    private List<OutputPump> pumpOutput(CompletableFuture<Optional<Process>> process) {
-        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        boolean isShown = settings.has(Feature.SHOW_OUTPUT);
-        return List.of(
-                OutputPump.start(
-                        stream(process, Process::getInputStream), tail::appendOutput, isShown ? System.out : nowhere),
-                OutputPump.start(
-                        stream(process, Process::getErrorStream), tail::appendError, isShown ? System.err : nowhere));
-    }
-
-    private static CompletableFuture<InputStream> stream(
-            CompletableFuture<Optional<Process>> process, Function<Process, InputStream> which) {
-        return process.thenApply(started -> started.map(which).orElseGet(InputStream::nullInputStream));
     }
 
     private void stopAfterTimeout(RunProcesses all) {
@@ -277,6 +259,10 @@ public final class CommandRunner {
         log.error("'" + command.get(0) + "' timed out after "
                 + Durations.format(settings.timeout().orElseThrow()) + "; stopping it");
         all.signal("TERM");
+        killUnlessExiting(all);
+    }
+
+    private static void killUnlessExiting(RunProcesses all) {
         if (!all.endWithin(TIME_TO_EXIT)) {
             all.signal("KILL");
         }
@@ -290,14 +276,19 @@ public final class CommandRunner {
     }
 
     /**
-     * Waits for the processes of a run that SIGTERM has stopped, if the exit of a container would kill them during their clean-up.
-     * Call this after the result is recorded, because Docker may kill the container meanwhile.
+     * Deals with the processes that a stopped run has left. A service's stop must end them, and the exit of a container would kill
+     * them during their clean-up. Call this after the result is recorded, because Docker may kill the container meanwhile.
      */
     public void awaitCleanUp() {
-        // A shell's background processes ignore SIGINT, and no timeout of Docker follows Ctrl-C.
-        if (shutdown.signal().equals(Optional.of("TERM")) && ContainerProcess.isMain()) {
-            stoppedRun.ifPresent(run -> awaitExit(run.processes(), run.begin(), "keeping the container running"));
-        }
+        stoppedRun.ifPresent(run -> {
+            if (isService) {
+                killUnlessExiting(run.processes());
+            } else if (shutdown.signal().equals(Optional.of("TERM")) && Supervisor.isContainer()) {
+                // A shell's background processes ignore SIGINT, and no timeout of Docker follows Ctrl-C.
+                awaitExit(run.processes(), run.begin(), "keeping the container running");
+            }
+            guard.release();
+        });
     }
 
     /** The timeout still applies during this wait. */

@@ -3,7 +3,6 @@ package io.github.rollcall.clustercron.internal.run;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,12 +18,11 @@ public record CommandSettings(
         List<String> words,
         Set<Feature> features,
         Optional<Duration> timeout,
-        OptionalInt timeoutExitCode,
+        int timeoutExitCode,
         int retries,
         Duration retryDelay) {
     /** An option that is either on or off. */
     public enum Feature {
-        SHOW_OUTPUT,
         KEEP_OUTPUT,
         /** The run holds a lock, which none of its processes may outlive if the run is stopped. */
         EXCLUSIVE

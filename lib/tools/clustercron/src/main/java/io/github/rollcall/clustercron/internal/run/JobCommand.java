@@ -1,124 +1,150 @@
 package io.github.rollcall.clustercron.internal.run;
 
-import io.github.rollcall.tool.Printable;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.SearchPath;
-import io.github.rollcall.tool.internal.ShellText;
+import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The command of a job. It normally runs with its arguments unchanged. If the arguments are those of the timer's variable, and the
- * variable has shell syntax, a shell runs the whole line, as it would under cron.
+ * The command of a job. Several arguments run unchanged. A single argument that names no existing file is a command line. A line of
+ * plain words runs directly, so that a missing program leaves the slot free. Bash runs any other line, with {@code pipefail}.
  *
  * <p>If a standard stream is closed, the installed clustercron gives the command {@code /dev/null} instead.
  */
 @NullMarked
 public final class JobCommand {
-    /** What to do about a {@link #doubt}. */
-    public static final String REMEDY = "put it in single quotes if that is intended, or else write sh -c 'COMMAND'";
-
-    /** What to do about a {@link #dependenceOnScript}. */
-    public static final String EXPLICIT_SHELL = "write sh -c 'COMMAND'";
-
     private static final String VARIABLE = "CLUSTERCRON_COMMAND";
+    private static final String BASH = "bash";
+    /** Matches a character that is special to a shell. An equals sign is special only in the first word. */
+    private static final Pattern SPECIAL = Pattern.compile("[|&;<>()`\n$\\\\\"'*?\\[\\]#~{}!]|^[^\\s=]*+=");
+
+    private static final Pattern OPERATOR = Pattern.compile("[|&;<>()`\n]");
+    private static final Pattern QUOTED = Pattern.compile("(?s)\\\\.|'[^']*+'|\"(?:\\\\.|[^\"\\\\]++)*+\"");
 
     private final List<String> given;
+    private final Map<String, String> variables;
     private final SearchPath path;
-    private final Optional<ShellLine> line;
+    private final Optional<String> line;
 
-    private JobCommand(List<String> given, SearchPath path, Optional<ShellLine> line) {
+    private JobCommand(List<String> given, Map<String, String> variables) {
         this.given = given;
-        this.path = path;
-        this.line = line;
+        this.variables = variables;
+        path = SearchPath.of(variables);
+        line = given.size() == 1 && !namesFile(given.get(0), path)
+                ? Optional.of(asLine(given.get(0)))
+                : Optional.empty();
     }
 
     /**
      * Returns the command.
      *
-     * @param words the command and its arguments, or an empty list if there is nothing to run
+     * @param arguments the arguments after the fleet. A leading {@code --} is dropped, because the other tools accept one.
      */
-    public static JobCommand of(List<String> words, Map<String, String> variables) {
-        SearchPath path = SearchPath.of(variables);
-        String value = variables.get(VARIABLE);
-        if (value == null || words.isEmpty() || MainProgram.of(words).joinsArguments()) {
-            return new JobCommand(words, path, Optional.empty());
+    public static JobCommand of(List<String> arguments, Map<String, String> variables) {
+        boolean hasSeparator = !arguments.isEmpty() && arguments.get(0).equals("--");
+        return new JobCommand(arguments.subList(hasSeparator ? 1 : 0, arguments.size()), variables);
+    }
+
+    private static boolean namesFile(String argument, SearchPath path) {
+        try {
+            return !argument.isEmpty() && !path.candidates(argument).isEmpty();
+        } catch (InvalidPathException notInThisLocale) {
+            return false;
         }
-        String text = value.strip().replaceFirst("^--\\s+", "");
+    }
+
+    private static String asLine(String text) {
+        return text.strip().replaceFirst("^--(\\s++|$)", "");
+    }
+
+    /** Returns the program to start and its arguments, or an empty list if there is nothing to run. */
+    public List<String> words() {
+        if (line.isEmpty()) {
+            return given;
+        }
+        return needsShell() ? List.of(BASH, "-o", "pipefail", "-c", line.get()) : split(line.get());
+    }
+
+    private static List<String> split(String text) {
+        return text.isBlank() ? List.of() : List.of(text.strip().split("[ \t]++"));
+    }
+
+    /** Returns true if there is nothing to run. */
+    public boolean isEmpty() {
+        return words().isEmpty();
+    }
+
+    /** Returns true if the command is a line that Bash runs. */
+    public boolean needsShell() {
+        return line.filter(text -> SPECIAL.matcher(text).find()).isPresent();
+    }
+
+    /** Returns the reason why no node may start this command, if there is one. It never quotes the line, which may hold a secret. */
+    public Optional<RollcallException> refusal() {
+        if (isSplitByUnit()) {
+            return refused(
+                    "the unit splits " + VARIABLE + " into words, so no shell would interpret the line",
+                    "write ${" + VARIABLE + "} with braces in ExecStart=, and run 'systemctl daemon-reload'");
+        }
+        if (!needsShell()) {
+            return Optional.empty();
+        }
+        String[] parts = OPERATOR.split(unquoted(line.orElseThrow()), 2);
+        List<String> first = split(parts[0]);
+        if (parts.length == 2 && !first.isEmpty() && MainProgram.of(first).joinsArguments()) {
+            String program = MainProgram.of(first).name();
+            return refused(
+                    "an operator such as && or > follows " + program + ", and can be meant for " + program
+                            + " or for this node's shell",
+                    "write " + program + " ARGUMENTS 'COMMAND' to pass all of it to " + program
+                            + ", or bash -o pipefail -c 'LINE' to run the rest on this node");
+        }
+        return path.hasProgram(BASH)
+                ? Optional.empty()
+                : refused(
+                        "the command line needs bash, which is not in PATH",
+                        "install bash, or give sh, -c and the line as three arguments");
+    }
+
+    private static Optional<RollcallException> refused(String problem, String remedy) {
+        return Optional.of(RollcallException.withRemedy(ExitCode.CONFIG, problem, remedy, null));
+    }
+
+    /** systemd interprets quotes as a shell does, but would pass any other special character as a part of an argument. */
+    private boolean isSplitByUnit() {
+        String text = asLine(variables.getOrDefault(VARIABLE, ""));
         // A job that itself calls clustercron passes the variable on, but has another command.
-        boolean isSource = withoutQuoting(text).equals(withoutQuoting(String.join("", words)));
-        return new JobCommand(words, path, isSource ? Optional.of(new ShellLine(text, path)) : Optional.empty());
+        return given.size() > 1
+                && withoutQuoting(text).equals(withoutQuoting(String.join("", given)))
+                && SPECIAL.matcher(unquoted(text)).find();
+    }
+
+    /** Replaces each quoted part with a plain character. */
+    private static String unquoted(String text) {
+        return QUOTED.matcher(text).replaceAll("_");
     }
 
     private static String withoutQuoting(String text) {
         return text.replaceAll("[\\s'\"\\\\]", "");
     }
 
-    /** Returns the program to start and its arguments, or an empty list if there is nothing to run. */
-    public List<String> words() {
-        return shellSyntax().isPresent() ? line.orElseThrow().inShell() : given;
-    }
-
-    /** Returns the beginning of the first word, if that word is meant for a shell although no shell runs the command. */
-    public Optional<ShellText> shellText() {
-        List<String> words = words();
-        return words.isEmpty() ? Optional.empty() : ShellText.of(words.get(0), path);
-    }
-
-    /** Returns the text because of which a shell runs the command, or empty if no shell does. */
-    public Optional<String> shellSyntax() {
-        return line.isPresent() ? line.get().syntax() : Optional.empty();
-    }
-
-    /** Describes text in the variable that is passed as an argument, although it may be meant for a shell. */
-    public Optional<String> doubt() {
-        return line.isPresent() && shellSyntax().isEmpty()
-                ? line.get()
-                        .doubtfulSyntax()
-                        .map(text -> Printable.quote(text) + " in " + VARIABLE + " is passed as an argument")
-                : Optional.empty();
-    }
-
-    /** Describes a line that a shell runs only because of the text of the user's script. */
-    public Optional<String> dependenceOnScript() {
-        return line.flatMap(ShellLine::decidingScript)
-                .map(script -> VARIABLE + " is split into several commands only because of the text of the script "
-                        + Printable.quote(script) + ", so an edit of that script can stop the later commands");
-    }
-
-    /** Describes a wildcard in the variable that no shell expands, although cron's shell would. */
-    public Optional<String> literalWildcard() {
-        return line.filter(any -> shellSyntax().isEmpty())
-                .flatMap(ShellLine::wildcard)
-                .map(word ->
-                        Printable.quote(word) + " in " + VARIABLE + " is not expanded, because no shell runs the line");
-    }
-
-    /** Returns the files that the shell opens for the line. */
-    public List<Redirection> redirections() {
-        return shellSyntax().isPresent() ? line.orElseThrow().redirections() : List.of();
-    }
-
-    /** Returns an argument that is a shell's operator, if the command is not from the variable, which shows the quotes. */
+    /** Returns one of several arguments that looks like a shell's operator. */
     public Optional<String> operatorArgument() {
-        return line.isPresent() || given.isEmpty() || MainProgram.of(given).joinsArguments()
+        return given.size() < 2 || MainProgram.of(given).joinsArguments()
                 ? Optional.empty()
                 : given.stream()
                         .filter(word -> word.matches("&&|\\|\\|?|[12&]?>>?(/.*)?|2>&1"))
                         .findFirst();
     }
 
-    /** Returns the programs that must exist. */
-    public List<String> programs() {
-        Stream<String> inLine = shellSyntax().isPresent() ? line.orElseThrow().programs().stream() : Stream.empty();
-        return Stream.concat(words().stream().limit(1), inLine).distinct().toList();
-    }
-
-    /** Returns the work that runs outside the processes of the run. */
-    public List<RemoteWork> remoteWork() {
-        return given.isEmpty() ? List.of() : RemoteWork.of(words(), path).toList();
+    /** Returns the work that a command without a shell starts outside the processes of the run. */
+    public Optional<RemoteWork> remoteWork() {
+        return isEmpty() ? Optional.empty() : RemoteWork.of(words());
     }
 
     public SearchPath path() {

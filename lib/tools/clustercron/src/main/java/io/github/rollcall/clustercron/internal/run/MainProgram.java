@@ -52,10 +52,6 @@ record MainProgram(String name, List<String> arguments) {
         return JOINING.contains(name);
     }
 
-    boolean isShell() {
-        return SHELLS.contains(name);
-    }
-
     /** Returns true if this is a client whose work runs in another process tree or on another host. */
     boolean startsWorkElsewhere() {
         if (CONTAINER_CLIENTS.contains(name)) {

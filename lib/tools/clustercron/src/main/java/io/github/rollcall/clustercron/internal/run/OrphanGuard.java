@@ -12,16 +12,19 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A shell that stops the command if clustercron is killed. Nothing renews the lock of {@code --no-overlap} after that, so a
- * command that continued could overlap the next run. The shell detects the death of clustercron as the end of its standard input.
+ * command that continued could overlap the next run. In the timer's service, systemd kills only clustercron if a stop takes
+ * too long. The shell detects the death of clustercron as the end of its standard input.
  */
 @NullMarked
 final class OrphanGuard {
     /**
      * Each line of the input lists the sessions of the run. The function {@code scan} finds their process groups, as
-     * {@link RunProcesses} does. The ten seconds between TERM and KILL must be well below the TTL of the lock.
+     * {@link RunProcesses} does. The ten seconds between TERM and KILL must be well below the TTL of the lock. The shell
+     * ignores TERM, which a service can send to all its processes.
      */
     private static final String SCRIPT =
             """
+            trap '' TERM
             sessions=
             while read -r line; do
               [ "$line" != released ] || exit

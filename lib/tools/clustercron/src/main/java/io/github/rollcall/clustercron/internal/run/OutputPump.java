@@ -25,6 +25,7 @@ final class OutputPump {
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private final AtomicLong copied = new AtomicLong();
     private volatile boolean isReading;
+    private volatile boolean hasFailed;
 
     private OutputPump() {}
 
@@ -40,15 +41,17 @@ final class OutputPump {
 
     private void copy(InputStream source, ObjIntConsumer<byte[]> tail, PrintStream destination) {
         byte[] chunk = new byte[32 * 1024];
-        // When a process exits, the JDK takes this monitor and reads the pipe into memory until it is empty. A
-        // background
-        // process that keeps writing would make that buffer grow without a limit.
+        // When a process exits, the JDK takes this monitor and reads the pipe into memory until it is empty.
+        // A background process that keeps writing would make that buffer grow without a limit.
         synchronized (source) {
             try {
                 for (int count = read(source, chunk); count >= 0; count = read(source, chunk)) {
                     tail.accept(chunk, count);
                     destination.write(chunk, 0, count);
-                    destination.flush();
+                    // This flushes. After a failure the pump keeps reading, so that the command can finish.
+                    if (destination.checkError()) {
+                        hasFailed = true;
+                    }
                     copied.addAndGet(count);
                 }
             } catch (IOException closed) {
@@ -69,12 +72,14 @@ final class OutputPump {
     /**
      * Waits until everything that the exited command wrote is copied, unless the destination has stalled. It does not wait for
      * background processes that keep the pipe open.
+     *
+     * @return false if the destination has failed or stalled
      */
-    void drain() {
-        drain(STALLED);
+    boolean drain() {
+        return drain(STALLED);
     }
 
-    void drain(Duration stalled) {
+    boolean drain(Duration stalled) {
         long seen = copied.get();
         long progressAt = System.nanoTime();
         long limit = copied.get() + LARGEST_PIPE;
@@ -85,8 +90,9 @@ final class OutputPump {
                 seen = copied.get();
                 progressAt = System.nanoTime();
             } else if (System.nanoTime() - progressAt > stalled.toNanos()) {
-                return;
+                return false;
             }
         }
+        return !hasFailed;
     }
 }

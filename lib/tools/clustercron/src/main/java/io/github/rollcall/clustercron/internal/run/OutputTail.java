@@ -15,6 +15,9 @@ final class OutputTail {
     /** The number of bytes at the end of stderr that stdout cannot displace. */
     static final int ERROR_SIZE = 2_000;
 
+    /** The first line of a text that lacks a part of the output. It counts towards the size. */
+    static final String CUT = "[earlier output was cut]\n";
+
     /** Byte number n of the whole output is at index n modulo the size. */
     private final byte[] all = new byte[SIZE];
 
@@ -48,8 +51,11 @@ final class OutputTail {
         appendOutput(bytes, count);
     }
 
-    /** Returns the displaced end of stderr, if there is one, followed by as much of the end of the output as fits. */
+    /** Returns all output if it fits. Otherwise it returns the marker, any displaced end of stderr, and the end of the output. */
     synchronized String text() {
+        if (total <= SIZE) {
+            return decode(all, 0, total);
+        }
         long firstError = Math.max(0, errorTotal - ERROR_SIZE);
         long displaced = 0;
         while (firstError + displaced < errorTotal
@@ -58,12 +64,12 @@ final class OutputTail {
         }
         String error = decode(errors, firstError, firstError + displaced);
         String separator = error.isEmpty() || error.endsWith("\n") ? "" : "\n";
-        return error + separator + decode(all, startAfter(displaced), total);
+        return CUT + error + separator + decode(all, startAfter(displaced), total);
     }
 
-    /** Returns the number of the first byte that fits after so many displaced bytes and a line break. */
+    /** Returns the number of the first byte that fits after the marker, so many displaced bytes and a line break. */
     private long startAfter(long displaced) {
-        return Math.max(0, total - SIZE + (displaced == 0 ? 0 : displaced + 1));
+        return total - SIZE + CUT.length() + (displaced == 0 ? 0 : displaced + 1);
     }
 
     /** Decodes bytes as UTF-8. A character that the truncation split is dropped, and other invalid bytes become U+FFFD. */

@@ -1,7 +1,6 @@
 package io.github.rollcall.clustercron.internal.run;
 
 import io.github.rollcall.tool.Durations;
-import io.github.rollcall.tool.internal.SearchPath;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,21 +15,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record RemoteWork(String client, Optional<Duration> limit) {
-    /** Returns the work that a command starts, also through the script of {@code sh -c}. It does not read a script file. */
-    static Stream<RemoteWork> of(List<String> words, SearchPath path) {
+    /** Returns the work that a command starts. It reads neither a script nor a line for a shell. */
+    static Optional<RemoteWork> of(List<String> words) {
         MainProgram program = MainProgram.of(words);
-        if (program.startsWorkElsewhere()) {
-            return Stream.of(new RemoteWork(program.name(), limit(program.arguments())));
-        }
-        if (!program.isShell()) {
-            return Stream.empty();
-        }
-        return program.arguments().stream()
-                .dropWhile(word -> !word.matches("-[a-z]*c"))
-                .skip(1)
-                .limit(1)
-                .flatMap(script -> new ShellLine(script.replace('\n', ';'), path).commands().stream())
-                .flatMap(command -> of(command, path));
+        return program.startsWorkElsewhere()
+                ? Optional.of(new RemoteWork(program.name(), limit(program.arguments())))
+                : Optional.empty();
     }
 
     private static Optional<Duration> limit(List<String> arguments) {

@@ -31,4 +31,9 @@ public record RunResult(int exit, int attempts, Duration duration, String output
     RunResult timedOut(int countsAs) {
         return new RunResult(countsAs, attempts, duration, output, true);
     }
+
+    /** Returns this result for a run that counts as the given exit code. */
+    RunResult withExit(int countsAs) {
+        return new RunResult(countsAs, attempts, duration, output, hasTimedOut);
+    }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
  * protection at intervals, and sets it if it is missing.
  *
  * <p>One background thread sends all requests in order, so the job can start while AWS hangs or throttles. A failure never changes
- * the job's result. A failure at the start or the end is logged as an error, because cron mails nothing else by default.
+ * the job's result.
  */
 @NullMarked
 public final class ScaleInProtection {

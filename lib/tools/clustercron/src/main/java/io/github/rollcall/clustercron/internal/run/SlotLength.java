@@ -20,9 +20,6 @@ public sealed interface SlotLength {
     /** Returns the length of the longest slot, apart from changes of daylight saving time. */
     Duration longest();
 
-    /** Returns the text from which the default name of a job is derived. It must be the same in all versions. */
-    String canonical();
-
     /** Slots that are counted from 1 January 1970. */
     record Fixed(Duration length) implements SlotLength {
         @Override
@@ -33,11 +30,6 @@ public sealed interface SlotLength {
         @Override
         public Duration longest() {
             return length;
-        }
-
-        @Override
-        public String canonical() {
-            return length.toString();
         }
 
         @Override
@@ -56,11 +48,6 @@ public sealed interface SlotLength {
         @Override
         public Duration longest() {
             return Duration.ofDays(31L * count);
-        }
-
-        @Override
-        public String canonical() {
-            return "P" + count + "M";
         }
 
         @Override

@@ -11,18 +11,15 @@ import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.EtcdTransaction;
-import io.github.rollcall.etcd.Lease;
 import io.github.rollcall.etcd.internal.LeasedLock;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Writes one run to the history of its job in etcd. A leased key shows that the run is alive. Not thread-safe. */
 @NullMarked
@@ -90,8 +87,7 @@ final class EtcdRecorder implements JobStore.Recorder {
         for (int attempt = 0; attempt < ATTEMPTS_ON_CONFLICT; attempt++) {
             Optional<EtcdEntry> stored = nextStatus.get();
             nextStatus = this::fetchStatus;
-            boolean wasForgotten =
-                    isStartRecorded && stored.isEmpty() && recording.retention().isEmpty();
+            boolean wasForgotten = isStartRecorded && stored.isEmpty();
             if (wasForgotten || tryWrite(run, stored)) {
                 return;
             }
@@ -108,15 +104,12 @@ final class EtcdRecorder implements JobStore.Recorder {
         JobStatus before = readable.orElseGet(() -> JobStatus.before(run));
         // A run that outlasted a whole history of newer runs is not added again.
         JobStatus added = isStartRecorded && readable.isPresent() ? before : before.withStart(run);
-        JobStatus updated = recording.applyTo(added, run);
-        Expiry expiry = expiry(stored, updated);
-        JobStatus after = updated.withRenewal(expiry.renewAt());
-
+        JobStatus after = recording.applyTo(added, run);
         EtcdTransaction update = etcd.transaction()
                 .ifPutAt(keys.status(), stored.map(EtcdEntry::modRevision).orElse(0L))
-                .put(keys.status(), StoredJson.write(after), expiry.lease());
+                .put(keys.status(), StoredJson.write(after));
         if (after.runs().contains(run.run())) {
-            update.put(keys.history(run.run()), StoredJson.write(run), expiry.lease());
+            update.put(keys.history(run.run()), StoredJson.write(run));
         }
         Set<String> kept = Set.copyOf(after.runs());
         before.runs().stream()
@@ -133,23 +126,5 @@ final class EtcdRecorder implements JobStore.Recorder {
             log.error(e.getMessage() + "; starting a new history");
             return Optional.empty();
         }
-    }
-
-    /** The lease of the records, where 0 means none, and the time from which a new lease is needed. */
-    private record Expiry(long lease, @Nullable Instant renewAt) {}
-
-    /** Runs share a lease for the first half of its life, so a frequent job does not create one lease per run. */
-    private Expiry expiry(Optional<EtcdEntry> stored, JobStatus status) {
-        Optional<Duration> retention = recording.retentionOf(status);
-        if (retention.isEmpty()) {
-            return new Expiry(0, null);
-        }
-        long lease = stored.map(EtcdEntry::lease).orElse(0L);
-        Instant renewAt = status.renewLeaseAt();
-        Instant now = StoredJson.now();
-        if (lease != 0 && renewAt != null && now.isBefore(renewAt)) {
-            return new Expiry(lease, renewAt);
-        }
-        return new Expiry(Lease.grant(etcd, retention.get().multipliedBy(2)).id(), now.plus(retention.get()));
     }
 }

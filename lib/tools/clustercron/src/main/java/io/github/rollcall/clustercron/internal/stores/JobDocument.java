@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * separate object. The methods are pure, and recording the same event twice changes nothing.
  *
  * @param entries the runs that the status lists, oldest first
- * @param expires when the job is forgotten, or null if it is kept
+ * @param expires when the job is forgotten, or null if it is kept. Only the stored status of a job with a derived name has this
+ *     time, and the next run removes it.
  */
 @NullMarked
 record JobDocument(JobStatus status, List<RunEntry> entries, @Nullable Instant expires) {
@@ -55,15 +56,14 @@ record JobDocument(JobStatus status, List<RunEntry> entries, @Nullable Instant e
     }
 
     /** Records the current state of a run. */
-    JobDocument with(RunEntry entry, Recording recording, Instant now) {
+    JobDocument with(RunEntry entry, Recording recording) {
         JobStatus after = recording.applyTo(status, entry.run());
         Map<String, RunEntry> byId = new HashMap<>();
         entries.forEach(known -> byId.put(known.id(), known));
         byId.put(entry.id(), entry);
         List<RunEntry> kept =
                 after.runs().stream().filter(byId::containsKey).map(byId::get).toList();
-        return new JobDocument(
-                after, kept, recording.retentionOf(after).map(now::plus).orElse(null));
+        return new JobDocument(after, kept, null);
     }
 
     Optional<RunEntry> entry(String run) {

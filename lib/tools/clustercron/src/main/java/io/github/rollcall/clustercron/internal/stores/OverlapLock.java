@@ -1,28 +1,23 @@
 package io.github.rollcall.clustercron.internal.stores;
 
-import io.github.rollcall.clustercron.internal.jobs.Holder;
 import io.github.rollcall.clustercron.internal.jobs.JobStore;
 import io.github.rollcall.clustercron.internal.jobs.RunIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.internal.LeasedLock;
-import io.github.rollcall.tool.Log;
-import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** The lock of {@code --no-overlap}, as a leased key in etcd. Thread-safe. */
 @NullMarked
 final class OverlapLock implements JobStore.Lock {
-    private final String job;
     private final LeasedLock key;
-    private final Log log = Log.of("clustercron");
-    private final OutageLog outage = new OutageLog(log);
-    private volatile boolean isLost;
+    private final LockLog log;
 
     OverlapLock(EtcdConnection etcd, RunIdentity run, Duration ttl, Timeline timeline) {
-        this.job = run.job();
-        this.key = new LeasedLock(etcd, JobKeys.of(job).lock(), run.toJson(), ttl, timeline);
+        this.log = new LockLog(run.job());
+        this.key = new LeasedLock(etcd, JobKeys.of(run.job()).lock(), run.toJson(), ttl, timeline);
     }
 
     @Override
@@ -41,7 +36,7 @@ final class OverlapLock implements JobStore.Lock {
 
     private boolean tryAcquire() {
         if (key.tryAcquire() instanceof LeasedLock.HeldBy other) {
-            log.info("not run: an earlier run is still going", Holder.details(other.holder(), "job", job));
+            log.heldBy(other.holder());
             return false;
         }
         return true;
@@ -49,14 +44,10 @@ final class OverlapLock implements JobStore.Lock {
 
     private void renewed(LeasedLock.Outcome outcome) {
         if (outcome instanceof LeasedLock.Unknown unknown) {
-            outage.failed(unknown.failure(), "retrying; another run can start if the lock expires");
-            return;
+            log.renewalFailed(unknown.failure());
+        } else {
+            log.renewed(outcome instanceof LeasedLock.HeldBy other ? Optional.of(other.holder()) : Optional.empty());
         }
-        outage.recovered();
-        if (outcome instanceof LeasedLock.HeldBy other && !isLost) {
-            log.error("the lock expired and another run has started", Holder.details(other.holder(), "job", job));
-        }
-        isLost = outcome instanceof LeasedLock.HeldBy;
     }
 
     @Override

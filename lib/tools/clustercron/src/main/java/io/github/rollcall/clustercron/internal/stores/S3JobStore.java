@@ -13,8 +13,8 @@ import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.clustercron.internal.stores.JobDocument.RunEntry;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,15 +34,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class S3JobStore implements JobStore {
     private final StoreObjects objects;
-    private final S3StoreSettings settings;
     private final StoreLayout location;
-    private final InstantSource clock;
+    private final Timeline clock;
 
     /** Creates the store without sending a request. */
-    public S3JobStore(AwsClients aws, S3StoreSettings settings, InstantSource clock) {
+    public S3JobStore(AwsClients aws, S3StoreSettings settings, Timeline clock) {
         this.clock = clock;
         this.objects = new StoreObjects(aws, settings);
-        this.settings = settings;
         this.location = settings.layout();
     }
 
@@ -73,7 +71,7 @@ public final class S3JobStore implements JobStore {
 
     @Override
     public Lock lock(RunIdentity run) {
-        throw settings.noLocks();
+        return new S3Lock(objects, run, clock);
     }
 
     @Override

@@ -33,7 +33,7 @@ final class S3Recorder implements JobStore.Recorder {
     private static final int ATTEMPTS_ON_CONFLICT = 20;
 
     /** Each heartbeat costs a request, so they are as rare as the limit allows. */
-    private static final Heartbeat HEARTBEAT =
+    static final Heartbeat HEARTBEAT =
             new Heartbeat(Duration.ofSeconds(Heartbeat.LONGEST.toSeconds() / 2), Heartbeat.LONGEST);
 
     private final StoreObjects objects;
@@ -134,7 +134,7 @@ final class S3Recorder implements JobStore.Recorder {
             }
             // A run that outlasted a whole history of newer runs is not added again.
             JobDocument added = isStartRecorded && readable.isPresent() ? before : before.withStart(entry.run());
-            JobDocument after = added.with(entry, recording, now());
+            JobDocument after = added.with(entry, recording);
             before.entries().stream()
                     .filter(old -> old.hasOutput() && after.entry(old.id()).isEmpty())
                     .forEach(old -> dropped.add(old.id()));

@@ -34,16 +34,6 @@ public record S3StoreSettings(StoreLayout layout, Encryption encryption, PrefixG
                 options.guard(location, source, PrefixGuard.Content.JOBS));
     }
 
-    /** Returns the error for {@code --no-overlap} with this store. */
-    public RollcallException noLocks() {
-        return RollcallException.withRemedy(
-                ExitCode.USAGE,
-                "--no-overlap cannot be used with " + layout + ", because S3 has no leases that release the lock of a"
-                        + " dead node",
-                "to move the job to etcd, follow docs/clustercron-runbook.md#changing-the-store",
-                null);
-    }
-
     S3Bucket bucket(AwsClients aws) {
         return new S3Bucket(aws, layout.bucket(), encryption);
     }

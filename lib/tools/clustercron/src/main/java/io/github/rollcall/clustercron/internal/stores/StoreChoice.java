@@ -12,7 +12,7 @@ import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.internal.EtcdChecks;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
-import java.time.InstantSource;
+import io.github.rollcall.tool.internal.Timeline;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,14 +37,7 @@ public sealed interface StoreChoice {
     }
 
     /** Opens the store. It calls only the supplier that it needs, and never closes the supplier's result. */
-    JobStore open(Supplier<EtcdConnection> etcd, Supplier<AwsClients> aws, InstantSource clock);
-
-    /**
-     * Checks that the store supports {@code --no-overlap}.
-     *
-     * @throws RollcallException with {@link ExitCode#USAGE} if the store has no locks
-     */
-    void requireLocks();
+    JobStore open(Supplier<EtcdConnection> etcd, Supplier<AwsClients> aws, Timeline clock);
 
     /** Adds the rows of {@code --check} for one job. */
     void addChecks(Checklist list, EtcdOptions etcd, Fact<AwsClients> aws, JobPlan plan);
@@ -52,13 +45,8 @@ public sealed interface StoreChoice {
     /** The jobs are keys in etcd. */
     record Etcd() implements StoreChoice {
         @Override
-        public JobStore open(Supplier<EtcdConnection> etcd, Supplier<AwsClients> aws, InstantSource clock) {
+        public JobStore open(Supplier<EtcdConnection> etcd, Supplier<AwsClients> aws, Timeline clock) {
             return new EtcdJobStore(etcd.get());
-        }
-
-        @Override
-        public void requireLocks() {
-            // A key with a lease is the lock.
         }
 
         @Override
@@ -70,13 +58,8 @@ public sealed interface StoreChoice {
     /** The jobs are objects below a prefix in S3. */
     record S3(S3StoreSettings settings) implements StoreChoice {
         @Override
-        public JobStore open(Supplier<EtcdConnection> etcd, Supplier<AwsClients> aws, InstantSource clock) {
+        public JobStore open(Supplier<EtcdConnection> etcd, Supplier<AwsClients> aws, Timeline clock) {
             return new S3JobStore(aws.get(), settings, clock);
-        }
-
-        @Override
-        public void requireLocks() {
-            throw settings.noLocks();
         }
 
         @Override

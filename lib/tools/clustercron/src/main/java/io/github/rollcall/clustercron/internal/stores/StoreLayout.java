@@ -52,6 +52,10 @@ public record StoreLayout(S3Location location) {
         return job(job) + "paused";
     }
 
+    String lock(String job) {
+        return job(job) + "lock";
+    }
+
     String outputs(String job) {
         return prefix() + "output/" + segment(job) + "/";
     }
