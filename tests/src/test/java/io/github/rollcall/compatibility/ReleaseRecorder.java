@@ -189,7 +189,7 @@ class ReleaseRecorder {
     private static void recordJobStore(OptionalFeatures features, Path to) throws IOException {
         succeeded(features.jobInS3("nightly", "echo all done"));
         assertThat(features.jobInS3("broken", "echo no disk; exit 3").exit()).isEqualTo(3);
-        succeeded(features.inS3("pause", "paused"));
+        succeeded(features.inS3("pause", "--new", "paused"));
         new StoreSample(to.resolve("job-store")).record(features.s3, features.bucket, "cron/");
         Files.writeString(
                 to.resolve("job-store-jobs.json"),

@@ -32,7 +32,7 @@ class ClusterCronPageTest {
     @Test
     void theCommandOfTheReadmePrintsItsOutputOnOneInstance() throws IOException {
         String[] block = Page.named("README.md")
-                .block("$ clustercron --output asg self echo report sent")
+                .block("$ clustercron asg self echo report sent")
                 .split("\n", 2);
         try (StrictAws aws = StrictAws.inRealTime().withoutLimits()) {
             ScalingGroup group = aws.group("web");

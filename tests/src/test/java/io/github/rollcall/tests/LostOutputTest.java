@@ -73,20 +73,20 @@ class LostOutputTest extends ElbPresenceScene {
         try (EtcdServer etcd = EtcdServer.start()) {
             String at = "--endpoints=" + etcd.url();
             // The job's output passes through clustercron, which keeps it for the history.
-            assertKeeps(
-                    0,
-                    run(
-                            FULL,
-                            "ClusterCron",
-                            at,
-                            "--aws-timeout=30s",
-                            "--slot=1d",
-                            "--job=a",
-                            "--keep-output",
-                            "elb",
-                            web,
-                            "echo",
-                            "a"));
+            assertThat(run(
+                                    FULL,
+                                    "ClusterCron",
+                                    at,
+                                    "--aws-timeout=30s",
+                                    "--slot=1d",
+                                    "--job=a",
+                                    "--keep-output",
+                                    "elb",
+                                    web,
+                                    "echo",
+                                    "a")
+                            .exit())
+                    .isEqualTo(78);
             assertFails(run(FULL, "ClusterCron", "jobs", at));
             assertFails(run(FULL, "ClusterCron", "history", at, "a"));
             assertKeeps(0, run(FULL, "ClusterCron", "pause", at, "a"));

@@ -104,8 +104,8 @@ class CheckUnitBootTest extends BootScene {
         expect(watch, "--http", "ok", "127.0.0.1:9200");
         expect("etcd-aws-cluster", "etcd-leave", "etcd root role", "ok", "authorized");
         Run job =
-                expect("clustercron", "clustercron@report.timer", "command line", "ok", "/bin/sh runs the whole line");
-        softly.assertThat(job.out()).contains("/usr/bin/touch is executable", "/date is executable");
+                expect("clustercron", "clustercron@report.timer", "command line", "not checked", "bash runs the line");
+        softly.assertThat(job.out()).contains("/bash is executable");
         expect(job, "timer", "warning", "is not enabled");
         expect("clustercron", "clustercron@other", "unit", "failed", "/etc/default/clustercron-other");
         softly.assertThat(unchecked).isEmpty();

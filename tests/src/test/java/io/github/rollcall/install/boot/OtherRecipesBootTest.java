@@ -101,8 +101,7 @@ class OtherRecipesBootTest extends BootScene {
                 .write("/usr/local/bin/digest", "#!/bin/sh\ntouch /run/digest\n")
                 .bootWith(userData("clustercron.yaml").replace("elb web", "elb " + balancer));
 
-        guest.sh(
-                "chmod 755 /usr/local/bin/digest; sed -i 's/^0 /* /; s/--slot 1h --grace 2m/--slot 1m/' /etc/cron.d/digest");
+        guest.sh("chmod 755 /usr/local/bin/digest; sed -i 's/^0 /* /; s/--slot 1h/--slot 1m/' /etc/cron.d/digest");
 
         guest.eventually(
                 "the job has run", () -> guest.run("test -e /run/digest").exit() == 0);
@@ -120,7 +119,7 @@ class OtherRecipesBootTest extends BootScene {
                 .bootWith(userData("clustercron-timer.yaml").replace("BUCKET/PREFIX", bucket + "/jobs"));
 
         guest.sh("! command -v cron || exit 1; systemctl is-active clustercron@digest.timer;"
-                + " chmod 755 /usr/local/bin/digest; sed -i 's/1h --grace 2m/1m/' /etc/default/clustercron-digest;"
+                + " chmod 755 /usr/local/bin/digest; sed -i 's/--slot 1h/--slot 1m/' /etc/default/clustercron-digest;"
                 + " sed -i 's/^OnCalendar=.*/OnCalendar=minutely/' /etc/systemd/system/clustercron@.timer;"
                 + " systemctl daemon-reload; systemctl restart clustercron@digest.timer");
         guest.eventually(
@@ -132,7 +131,7 @@ class OtherRecipesBootTest extends BootScene {
         guest.sh("cat >> /etc/default/clustercron-report <<'EOF'\n"
                 + "CLUSTERCRON_COMMAND=echo 'a  b' > /run/dump && cp /run/dump /run/upload\nEOF");
         assertThat(guest.sh("clustercron --check-unit clustercron@report --json"))
-                .contains("/bin/sh runs the whole line");
+                .contains("bash runs the line");
         assertThat(guest.sh("systemctl start clustercron@report; cat /run/upload"))
                 .contains("a  b");
 
