@@ -21,7 +21,7 @@ class ContainerEventsBootTest extends ComposeScene {
         hosts = bootHosts(2);
         first = hosts.get(0);
         provideTheLastReleaseOnGitHub(publishTheLastRelease(List.of("lbmanager", "etcd-presence")));
-        Guide lastRelease = guide("compose.md").with("latest/download", "download/v" + LAST);
+        Guide lastRelease = guide("compose.md").with("download/v" + ToolRunner.version(), "download/v" + LAST);
         hosts.forEach(host -> setUp(lastRelease, host));
         awaitMembers(first, 4);
 
