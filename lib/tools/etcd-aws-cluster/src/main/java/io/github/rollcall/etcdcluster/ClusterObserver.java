@@ -142,7 +142,7 @@ record ClusterObserver(
         // Members that are no instance of the group, or at other URLs, are seen only in the lists of those that are.
         // This node's own may run at other ports than the options have: its disk knows them.
         // A forced start must find the other members even if AWS is unreachable.
-        boolean isForced = purpose == Purpose.START && ForcedStartRules.isForced(known);
+        boolean isForced = purpose == Purpose.START && EffectiveVariables.forcesNewCluster(options.variables());
         boolean probesAll = isForced || purpose == Purpose.START_WITHOUT_METADATA;
         Stream<EtcdMember> fromDisk = onDisk.stream().filter(m -> probesAll || m.id() == data.memberId());
         Set<String> probed = found.stream().map(ProbeResult::peerUrl).collect(Collectors.toSet());

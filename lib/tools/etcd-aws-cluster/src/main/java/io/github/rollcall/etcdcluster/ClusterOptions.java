@@ -217,8 +217,7 @@ public final class ClusterOptions extends OptionGroup {
         PemPaths peer = new PemPaths(peerCacert, peerCert, peerKey);
         PemPaths client = new PemPaths(etcd.trust(), etcd.certificate(), etcd.key());
         Optional<String> scheme = scheme(EtcdPort.PEER);
-        PeerTls given =
-                PeerTls.of(peer, scheme.equals(Optional.of(SchemeRules.HTTPS)) ? environment() : Map.of(), client);
+        PeerTls given = PeerTls.of(peer, scheme.equals(Optional.of(EtcdPort.HTTPS)) ? environment() : Map.of(), client);
         PeerTls tls =
                 scheme.isPresent() ? given : new PeerTls.OnFirstUse(() -> PeerTls.of(peer, environment(), client));
         return new Prober(etcd, tls, peerTimeout, need);

@@ -120,11 +120,11 @@ final class EtcdPaths {
     }
 
     private static boolean rotatesLog(Map<String, String> variables, EtcdVersion version) {
-        return !version.isBefore(NEW_LOGGER) && EtcdVariables.isOn(variables, "ETCD_ENABLE_LOG_ROTATION");
+        return !version.isBefore(NEW_LOGGER) && EffectiveVariables.isOn(variables, "ETCD_ENABLE_LOG_ROTATION");
     }
 
     private static Stream<String> outputs(Map<String, String> variables) {
-        return Stream.of(EtcdVariables.effective(variables, "ETCD_LOG_OUTPUTS").split(",", -1));
+        return Stream.of(EffectiveVariables.value(variables, "ETCD_LOG_OUTPUTS").split(",", -1));
     }
 
     private static Stream<Path> logFiles(Map<String, String> variables) {

@@ -15,6 +15,9 @@ enum EtcdPort {
     CLIENT("ETCD_", "ETCD_LISTEN_CLIENT_URLS", "ETCD_ADVERTISE_CLIENT_URLS"),
     PEER("ETCD_PEER_", "ETCD_LISTEN_PEER_URLS", "ETCD_INITIAL_ADVERTISE_PEER_URLS");
 
+    static final String HTTP = "http";
+    static final String HTTPS = "https";
+
     /** etcd ignores an empty variable, and reads the other values as false. */
     private static final Set<String> OFF = Set.of("", "0", "f", "F", "false", "False", "FALSE");
 
@@ -50,12 +53,12 @@ enum EtcdPort {
     }
 
     boolean hasCertificateFile(Map<String, String> variables) {
-        return !EtcdVariables.effective(variables, certificateVariable()).isEmpty();
+        return !EffectiveVariables.value(variables, certificateVariable()).isEmpty();
     }
 
     /** Returns true if etcd would generate a self-signed certificate for this port. */
     boolean isAutomatic(Map<String, String> variables) {
-        return EtcdVariables.isOn(variables, prefix + "AUTO_TLS") && !hasCertificateFile(variables);
+        return EffectiveVariables.isOn(variables, prefix + "AUTO_TLS") && !hasCertificateFile(variables);
     }
 
     boolean hasHttpsUrl(Map<String, String> variables) {
@@ -72,13 +75,13 @@ enum EtcdPort {
         return Stream.concat(
                         httpsUrls(variables),
                         Stream.concat(common, own)
-                                .filter(name -> !OFF.contains(EtcdVariables.effective(variables, name))))
+                                .filter(name -> !OFF.contains(EffectiveVariables.value(variables, name))))
                 .toList();
     }
 
     private Stream<String> httpsUrls(Map<String, String> variables) {
         return Stream.of(listenUrls, advertisedUrls)
-                .filter(name -> EtcdVariables.effective(variables, name).contains("https://"));
+                .filter(name -> EffectiveVariables.value(variables, name).contains("https://"));
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.github.rollcall.tool.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,24 +16,11 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class EtcdVariables {
-    /** etcd parses a boolean with Go's {@code strconv.ParseBool}. */
-    private static final Set<String> ON = Set.of("1", "t", "T", "true", "True", "TRUE");
-
     private final Map<String, String> variables;
     private final List<Finding> findings = new ArrayList<>();
 
     private EtcdVariables(Map<String, String> variables) {
         this.variables = variables;
-    }
-
-    /** Returns the value that etcd would use, or an empty string. With a configuration file, etcd ignores its variables. */
-    static String effective(Map<String, String> variables, String name) {
-        return variables.getOrDefault("ETCD_CONFIG_FILE", "").isEmpty() ? variables.getOrDefault(name, "") : "";
-    }
-
-    /** Returns true if etcd would read the variable as true. */
-    static boolean isOn(Map<String, String> variables, String name) {
-        return ON.contains(effective(variables, name));
     }
 
     /** Returns one finding for each conflict. */
@@ -56,7 +42,7 @@ final class EtcdVariables {
 
     private void checkTls(EtcdPort port, ClusterView view) {
         List<String> ignored = port.tlsSettings(variables);
-        if (port.scheme(view.urls()).equals(SchemeRules.HTTPS) || ignored.isEmpty()) {
+        if (port.scheme(view.urls()).equals(EtcdPort.HTTPS) || ignored.isEmpty()) {
             return;
         }
         String open = "etcd's " + port + " port is open and unencrypted, despite " + String.join(", ", ignored);

@@ -16,13 +16,13 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ForcedStartRules {
-    private static final String VARIABLE = "ETCD_FORCE_NEW_CLUSTER";
+    private static final String VARIABLE = EffectiveVariables.FORCE_NEW_CLUSTER;
 
     private ForcedStartRules() {}
 
     /** Refuses the start of a node with data if the other members of its cluster have a quorum. */
     static Optional<Decision> refusal(ClusterView view) {
-        if (!isForced(view) || !othersHaveQuorum(view)) {
+        if (!EffectiveVariables.forcesNewCluster(view.options().variables()) || !othersHaveQuorum(view)) {
             return Optional.empty();
         }
         // The unit does not retry this exit code. A retry would force the cluster once the others are unreachable.
@@ -34,16 +34,11 @@ final class ForcedStartRules {
 
     /** Returns a warning if the variable is set, because it also applies to every later start. */
     static Optional<Finding> warning(ClusterView view) {
-        return isForced(view)
+        return EffectiveVariables.forcesNewCluster(view.options().variables())
                 ? Optional.of(Finding.warning(
                         VARIABLE + " is set, so etcd removes all other members whenever it starts with existing data",
                         "remove the variable, unless you are following " + Runbooks.FORCE_NEW_CLUSTER))
                 : Optional.empty();
-    }
-
-    /** Returns true if etcd would read the variable as true. */
-    static boolean isForced(ClusterView view) {
-        return EtcdVariables.isOn(view.options().variables(), VARIABLE);
     }
 
     /** A majority counts even without a leader, because an election is normal just after this member has stopped. */

@@ -70,7 +70,7 @@ final class JoinRules {
     /** A node that took https from the cluster would be added, and its etcd would then not start. */
     private Optional<Decision> missingCertificate() {
         return Stream.of(EtcdPort.values())
-                .filter(port -> port.scheme(view.urls()).equals(SchemeRules.HTTPS))
+                .filter(port -> port.scheme(view.urls()).equals(EtcdPort.HTTPS))
                 .filter(port -> view.options().scheme(port).isEmpty()
                         && !port.asksForTls(view.options().variables()))
                 .findFirst()

@@ -1,5 +1,8 @@
 package io.github.rollcall.etcdcluster;
 
+import static io.github.rollcall.etcdcluster.EtcdPort.HTTP;
+import static io.github.rollcall.etcdcluster.EtcdPort.HTTPS;
+
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdUrls;
@@ -23,9 +26,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class SchemeRules {
-    static final String HTTP = "http";
-    static final String HTTPS = "https";
-
     private final ClusterOptions options;
     private final DataDirectory data;
     private final List<EtcdMember> members;
