@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A project of the real Docker Compose that runs examples/compose/compose.yaml, with busybox in place of nginx. */
-final class ComposeProject {
+public final class ComposeProject {
     private static final String MISSING =
             "docker-compose is not installed: run tests/servers docker-compose --debian13";
     private static final Path EXAMPLE = ToolRunner.root().resolve("examples/compose");
@@ -25,7 +25,7 @@ final class ComposeProject {
     private final String name;
     private final Path folder;
 
-    ComposeProject(DockerServer docker, String name, Path parent) throws IOException {
+    public ComposeProject(DockerServer docker, String name, Path parent) throws IOException {
         this.docker = docker;
         this.name = name;
         folder = Files.createDirectories(parent.resolve(name));
@@ -35,7 +35,7 @@ final class ComposeProject {
     }
 
     /** Skips the test if Compose is missing, and fails it on a CI server. */
-    static void mustBeThere() {
+    public static void mustBeThere() {
         if (!"true".equals(System.getenv("CI"))) {
             assumeTrue(program().isPresent(), MISSING);
         }
@@ -43,7 +43,7 @@ final class ComposeProject {
     }
 
     /** Returns true if {@code -Drollcall.servers=debian13} selects Compose 2.26.1. */
-    static boolean isOfDebian13() {
+    public static boolean isOfDebian13() {
         return "debian13".equals(System.getProperty("rollcall.servers"));
     }
 
@@ -62,7 +62,7 @@ final class ComposeProject {
     }
 
     /** Gives the example's image a new content: a web server that returns this text, or an error if the text is empty. */
-    static void buildImage(DockerServer docker, Path parent, String text) throws IOException {
+    public static void buildImage(DockerServer docker, Path parent, String text) throws IOException {
         Path root = Files.createTempDirectory(parent, "image");
         Path bin = Files.createDirectories(root.resolve("bin"));
         for (String command : List.of("httpd", "wget", "touch", "rm", "sleep")) {
@@ -80,7 +80,7 @@ final class ComposeProject {
     }
 
     /** Replaces the whole Compose file that is merged into the example. */
-    void overrideFile(String yaml) throws IOException {
+    public void overrideFile(String yaml) throws IOException {
         Files.writeString(folder.resolve("override.yaml"), yaml);
     }
 
@@ -109,7 +109,7 @@ final class ComposeProject {
     }
 
     /** Returns the variables that select Docker, Compose and this project. */
-    Map<String, String> variables() {
+    public Map<String, String> variables() {
         return Map.of(
                 "PATH",
                 DockerServer.path(),

@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@link ContainerWatcher} before a real Docker. */
-class ContainerWatcherTest extends EtcdPresenceScene {
+public class ContainerWatcherTest extends EtcdPresenceScene {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final List<Map<String, String>> states = new CopyOnWriteArrayList<>();
@@ -34,7 +34,7 @@ class ContainerWatcherTest extends EtcdPresenceScene {
     private ContainerWatcher watcher;
 
     /** As a command has them. */
-    static PresenceOptions options(String... args) {
+    public static PresenceOptions options(String... args) {
         Line line = new Line();
         new CommandLine(line)
                 .registerConverter(Duration.class, Durations::parse)

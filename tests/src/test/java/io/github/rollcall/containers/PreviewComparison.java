@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Compares the preview of the service api with the replica that Compose creates. It uses its own project, and removes it again. */
-final class PreviewComparison {
+public final class PreviewComparison {
     private static final String PROJECT = "twin";
     private static final PublicationRules RULES = new PublicationRules(
             new Discovery(Optional.of(ConfigPath.of(ConfigPath.DEFAULT)), Optional.empty(), List.of("lan", "host")),
@@ -38,7 +38,7 @@ final class PreviewComparison {
     private PreviewComparison() {}
 
     /** Returns false if there is no preview. Compose must then fail to create the replica too. */
-    static boolean assertEqual(
+    public static boolean assertEqual(
             Map<String, String> variables, List<String> files, List<String> envFiles, Optional<String> directory) {
         ProjectOptions options = new ProjectOptions(files, envFiles, Optional.of(PROJECT), directory);
         List<ListedContainer> seen = new ArrayList<>();

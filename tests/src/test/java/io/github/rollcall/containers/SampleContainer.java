@@ -36,7 +36,7 @@ public final class SampleContainer {
         listed.put("Id", id.repeat(64));
     }
 
-    SampleContainer port(int inside, String ip, int outside) {
+    public SampleContainer port(int inside, String ip, int outside) {
         listed.withArrayProperty("Ports")
                 .addObject()
                 .put("PrivatePort", inside)
@@ -47,7 +47,7 @@ public final class SampleContainer {
         return this;
     }
 
-    SampleContainer name(String name) {
+    public SampleContainer name(String name) {
         listed.putArray("Names").add("/" + name);
         return this;
     }
@@ -62,12 +62,12 @@ public final class SampleContainer {
         return this;
     }
 
-    SampleContainer variable(String name, String value) {
+    public SampleContainer variable(String name, String value) {
         inspected.withArray("/Config/Env").add(name + "=" + value);
         return this;
     }
 
-    SampleContainer network(String name, String v4, String v6) {
+    public SampleContainer network(String name, String v4, String v6) {
         listed.withObject("/NetworkSettings/Networks")
                 .putObject(name)
                 .put("IPAddress", v4)
@@ -75,29 +75,29 @@ public final class SampleContainer {
         return this;
     }
 
-    SampleContainer startedAt(int second) {
+    public SampleContainer startedAt(int second) {
         inspected
                 .withObjectProperty("State")
                 .put("StartedAt", Instant.ofEpochSecond(second).toString());
         return this;
     }
 
-    SampleContainer createdAt(int second) {
+    public SampleContainer createdAt(int second) {
         listed.put("Created", second);
         return this;
     }
 
-    SampleContainer networkMode(String mode) {
+    public SampleContainer networkMode(String mode) {
         listed.withObjectProperty("HostConfig").put("NetworkMode", mode);
         return this;
     }
 
-    SampleContainer compose(String project, String service) {
+    public SampleContainer compose(String project, String service) {
         listed.putArray("Names").add("/" + project + "-" + service + "-1");
         return label("com.docker.compose.project", project).label("com.docker.compose.service", service);
     }
 
-    SampleContainer uninspected() {
+    public SampleContainer uninspected() {
         isInspected = false;
         return this;
     }
@@ -106,7 +106,7 @@ public final class SampleContainer {
         return on(HOST, args);
     }
 
-    Publication on(Host host, String... args) {
+    public Publication on(Host host, String... args) {
         RunningContainer container = new RunningContainer(
                 ListedContainer.of(listed, PublishedPorts.of(listed)),
                 "172.17.0.1",
@@ -128,7 +128,7 @@ public final class SampleContainer {
         }
     }
 
-    static Discovery discovery(String... args) {
+    public static Discovery discovery(String... args) {
         DiscoveryOptions options = new DiscoveryOptions();
         new CommandLine(options)
                 .registerConverter(Duration.class, Durations::parse)

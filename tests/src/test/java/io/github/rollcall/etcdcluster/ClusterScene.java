@@ -34,31 +34,31 @@ import picocli.CommandLine.Mixin;
 
 /** What one observation found, put together piece by piece, for the rules to decide from the point of view of {@link #A}. */
 @Command
-abstract class ClusterScene {
-    static final String TOKEN = "etcd";
-    static final EtcdUrls URLS = new EtcdUrls("http", 2379, "http", 2380);
-    static final String A = "i-0000000a";
-    static final String B = "i-0000000b";
-    static final String C = "i-0000000c";
-    static final String D = "i-0000000d";
+public abstract class ClusterScene {
+    public static final String TOKEN = "etcd";
+    public static final EtcdUrls URLS = new EtcdUrls("http", 2379, "http", 2380);
+    public static final String A = "i-0000000a";
+    public static final String B = "i-0000000b";
+    public static final String C = "i-0000000c";
+    public static final String D = "i-0000000d";
 
-    final List<GroupInstance> nodes = new ArrayList<>();
-    final Set<String> asked = new HashSet<>();
-    final List<ProbeResult> probes = new ArrayList<>();
-    final List<EtcdMember> listed = new ArrayList<>();
-    final List<String> probed = new ArrayList<>();
-    DataDirectory data = DataDirectory.NO_DATA;
-    int desired = 3;
+    public final List<GroupInstance> nodes = new ArrayList<>();
+    public final Set<String> asked = new HashSet<>();
+    public final List<ProbeResult> probes = new ArrayList<>();
+    public final List<EtcdMember> listed = new ArrayList<>();
+    public final List<String> probed = new ArrayList<>();
+    public DataDirectory data = DataDirectory.NO_DATA;
+    public int desired = 3;
 
     @Mixin
-    ClusterOptions options;
+    public ClusterOptions options;
 
     {
         options("--data-dir", "data");
     }
 
     /** Reads them as on the command line. */
-    final void options(String... args) {
+    public final void options(String... args) {
         options = new ClusterOptions();
         new CommandLine(this)
                 .registerConverter(Duration.class, Durations::parse)
@@ -66,23 +66,23 @@ abstract class ClusterScene {
                 .parseArgs(args);
     }
 
-    void decides(Verdict verdict) {
+    public void decides(Verdict verdict) {
         assertThat(decision().verdict()).as(decision().reason()).isEqualTo(verdict);
     }
 
-    void waits(String why) {
+    public void waits(String why) {
         decides(Verdict.WAIT);
         assertThat(((Decision.Halt) decision()).failure()).hasMessageContaining(why);
     }
 
-    void refuses(String why) {
+    public void refuses(String why) {
         decides(Verdict.REFUSE);
         assertThat(decision().reason()).contains(why);
         assertThat(decision().exit()).isEqualTo(ExitCode.CONFIG);
     }
 
     /** Returns the initial-cluster that the decision starts etcd with. */
-    String initialCluster() {
+    public String initialCluster() {
         Decision decision = decision();
         if (decision instanceof Decision.Rejoin rejoin) {
             return view(A).initialCluster(rejoin.cluster());
@@ -92,11 +92,11 @@ abstract class ClusterScene {
                 : ((Decision.Restart) decision).initialCluster();
     }
 
-    Decision decision() {
+    public Decision decision() {
         return StartRules.decide(view(A));
     }
 
-    ClusterView view(String self) {
+    public ClusterView view(String self) {
         Set<String> all = new HashSet<>(asked);
         nodes.forEach(n -> all.add(n.id()));
         return new ClusterView(
@@ -104,10 +104,10 @@ abstract class ClusterScene {
     }
 
     /** Returns an observer of {@link #A} that opens no connection. It finds the last of {@link #probes} for each name. */
-    ClusterObserver scriptedObserver() {
+    public ClusterObserver scriptedObserver() {
         Prober prober = new Prober(new EtcdOptions(), null, Duration.ZERO, Prober.Need.STATUS) {
             @Override
-            List<ProbeResult> probe(List<Place> places, String ownOffer) {
+            public List<ProbeResult> probe(List<Place> places, String ownOffer) {
                 places.forEach(place -> probed.add(place.who()));
                 assertThat(probed.size())
                         .as("probes, which an endless loop exceeds")
@@ -136,29 +136,29 @@ abstract class ClusterScene {
     }
 
     /** Nothing but the options and the desired size stays. */
-    void clear() {
+    public void clear() {
         nodes.clear();
         asked.clear();
         probes.clear();
         listed.clear();
     }
 
-    void group(String... ids) {
+    public void group(String... ids) {
         for (String id : ids) {
             node(id, "InService", "running");
         }
     }
 
-    void node(String id, String lifecycle, String state) {
+    public void node(String id, String lifecycle, String state) {
         nodes.add(instance(id, lifecycle, state));
     }
 
-    static GroupInstance instance(String id, String lifecycle, String state) {
+    public static GroupInstance instance(String id, String lifecycle, String state) {
         return new GroupInstance(id, lifecycle, state, List.of(address(id)), 1);
     }
 
     /** What both ports of an instance tell, a list the same on each. */
-    static ProbeResult probe(
+    public static ProbeResult probe(
             String id,
             PortState client,
             PortState peer,
@@ -175,39 +175,39 @@ abstract class ClusterScene {
     }
 
     /** An instance whose ports do this with connections, and no more. */
-    void portsOf(String id, PortState client, PortState peer) {
+    public void portsOf(String id, PortState client, PortState peer) {
         probes.add(probe(id, client, peer, null, null, null, null));
     }
 
-    void notListeningAt(String... ids) {
+    public void notListeningAt(String... ids) {
         for (String id : ids) {
             portsOf(id, PortState.REFUSED, PortState.REFUSED);
         }
     }
 
     /** etcd-aws-cluster waits there, and would start a cluster of these. */
-    void noDataAt(String id, String... first) {
+    public void noDataAt(String id, String... first) {
         noData(id, new BootstrapOffer(list(first), TOKEN, false));
     }
 
-    void noData(String id, BootstrapOffer offer) {
+    public void noData(String id, BootstrapOffer offer) {
         probes.add(probe(id, PortState.REFUSED, PortState.OPEN, null, null, offer, null));
     }
 
-    void notUnderstoodAt(String id, int exit, String problem) {
+    public void notUnderstoodAt(String id, int exit, String problem) {
         probes.add(probe(id, PortState.OPEN, PortState.OPEN, null, null, null, new RollcallException(exit, problem)));
     }
 
-    static String list(String... ids) {
+    public static String list(String... ids) {
         return Stream.of(ids).map(id -> id + "=" + url(id)).sorted().collect(Collectors.joining(","));
     }
 
-    void members(EtcdMember... members) {
+    public void members(EtcdMember... members) {
         listed.addAll(List.of(members));
     }
 
     /** Nothing runs at {@link #A}, and the others of the group serve as the members 2 and 3, besides these. */
-    void othersServe(EtcdMember... more) {
+    public void othersServe(EtcdMember... more) {
         if (nodes.isEmpty()) {
             group(A, B, C);
         }
@@ -218,46 +218,46 @@ abstract class ClusterScene {
         servingAt(C, 3);
     }
 
-    EtcdMembership membership() {
+    public EtcdMembership membership() {
         return new EtcdMembership(7, listed);
     }
 
-    void servingAt(String id, long memberId) {
+    public void servingAt(String id, long memberId) {
         memberAt(id, status(memberId, 7, true, false), membership());
     }
 
-    void leaderlessAt(String id, long memberId) {
+    public void leaderlessAt(String id, long memberId) {
         memberAt(id, status(memberId, 7, false, false), membership());
     }
 
-    void learningAt(String id, long memberId) {
+    public void learningAt(String id, long memberId) {
         memberAt(id, status(memberId, 7, true, true), membership());
     }
 
     /** Member 9 of a cluster of its own. */
-    void anotherClusterAt(String id, boolean hasLeader) {
+    public void anotherClusterAt(String id, boolean hasLeader) {
         memberAt(id, status(9, 99, hasLeader, false), new EtcdMembership(99, List.of(started(9, id))));
     }
 
-    void memberAt(String id, EtcdStatus status, EtcdMembership list) {
+    public void memberAt(String id, EtcdStatus status, EtcdMembership list) {
         probes.add(probe(id, PortState.OPEN, PortState.OPEN, status, list, null, null));
     }
 
-    static EtcdStatus status(long memberId, long clusterId, boolean hasLeader, boolean learner) {
+    public static EtcdStatus status(long memberId, long clusterId, boolean hasLeader, boolean learner) {
         return new EtcdStatus(clusterId, memberId, "3.5.0", hasLeader ? 1 : 0, 5, learner);
     }
 
     /** A member with a quorum of which only the client port answers as it should. */
-    void servingBehind(String id, long memberId, Port peer) {
+    public void servingBehind(String id, long memberId, Port peer) {
         Port client = new Port(PortState.OPEN, status(memberId, 7, true, false), membership(), null, null);
         probes.add(new ProbeResult(id, URLS.client(address(id)), url(id), client, peer));
     }
 
-    void bootstrappingAt(String id, String... ids) {
+    public void bootstrappingAt(String id, String... ids) {
         memberAt(id, null, firstMembers(TOKEN, ids));
     }
 
-    static EtcdMembership firstMembers(String token, String... ids) {
+    public static EtcdMembership firstMembers(String token, String... ids) {
         List<EtcdMember> members = new ArrayList<>();
         for (String id : ids) {
             List<String> urls = List.of(url(id));
@@ -267,32 +267,32 @@ abstract class ClusterScene {
                 EtcdMembership.clusterId(members.stream().map(EtcdMember::id).toList()), members);
     }
 
-    void dataOf(long memberId, EtcdMember... onDisk) {
+    public void dataOf(long memberId, EtcdMember... onDisk) {
         data = new DataDirectory(true, memberId, 7, new EtcdMembership(7, List.of(onDisk)), false);
     }
 
-    static EtcdMember started(long id, String name) {
+    public static EtcdMember started(long id, String name) {
         return started(id, name, url(name));
     }
 
-    static EtcdMember started(long id, String name, String peerUrl) {
+    public static EtcdMember started(long id, String name, String peerUrl) {
         return new EtcdMember(id, name, List.of(peerUrl), List.of(URLS.client(address(name))), false);
     }
 
-    static EtcdMember learner(long id, String name) {
+    public static EtcdMember learner(long id, String name) {
         return new EtcdMember(id, name, List.of(url(name)), List.of(URLS.client(address(name))), true);
     }
 
-    static EtcdMember unstarted(long id, String instance) {
+    public static EtcdMember unstarted(long id, String instance) {
         return unstartedAt(id, url(instance));
     }
 
-    static EtcdMember unstartedAt(long id, String peerUrl) {
+    public static EtcdMember unstartedAt(long id, String peerUrl) {
         return new EtcdMember(id, "", List.of(peerUrl), List.of(), false);
     }
 
     /** What answers this, whatever it is asked, as a member of that cluster would. */
-    static HttpServer peerPort(String address, int port, String clusterId, String body) throws IOException {
+    public static HttpServer peerPort(String address, int port, String clusterId, String body) throws IOException {
         HttpServer server = HttpServer.create(Ports.own(address, port), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
@@ -305,11 +305,11 @@ abstract class ClusterScene {
         return server;
     }
 
-    static String address(String id) {
+    public static String address(String id) {
         return "127.77.1." + (int) id.charAt(id.length() - 1);
     }
 
-    static String url(String id) {
+    public static String url(String id) {
         return URLS.peer(address(id));
     }
 }

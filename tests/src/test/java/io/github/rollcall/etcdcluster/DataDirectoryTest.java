@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What etcd 3.4.23 itself wrote, read back, and what is no data of a member. */
-class DataDirectoryTest extends ClusterScene {
+public class DataDirectoryTest extends ClusterScene {
     /** The beginning of the log of member {@code a}. */
-    static final String LOG = "04000000000000840804100000000000" + "1f000000000000810801" + "10edbec6b101"
+    public static final String LOG = "04000000000000840804100000000000" + "1f000000000000810801" + "10edbec6b101"
             + "1a150892af8888f18da4d02810fad0b49fabd9eeeeb301" + "00";
 
     @TempDir

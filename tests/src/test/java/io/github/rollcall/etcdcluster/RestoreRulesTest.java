@@ -25,7 +25,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** How founders choose a backup and agree on it. */
-class RestoreRulesTest extends ClusterScene {
+public class RestoreRulesTest extends ClusterScene {
     private static final String ALL = list(A, B, C);
     private static final long BUMP = RestoreCommand.REVISION_BUMP;
     private static final Backup OLD = backup("0000000000000001");
@@ -191,7 +191,7 @@ class RestoreRulesTest extends ClusterScene {
     }
 
     @Override
-    Decision decision() {
+    public Decision decision() {
         return StartRules.decide(view(A).withOrigin(chooser().fresh(view(A))));
     }
 
@@ -214,7 +214,7 @@ class RestoreRulesTest extends ClusterScene {
         return new Origin.FromBackup(backup, bump, 1).token(TOKEN);
     }
 
-    static Backup backup(String digest) {
+    public static Backup backup(String digest) {
         return new Backup("etcd/" + digest + ".db", Instant.EPOCH, 7, 42, "3.5.16", digest, 20_512);
     }
 

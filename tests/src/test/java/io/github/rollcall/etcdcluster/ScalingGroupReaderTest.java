@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.ec2.model.DescribeInstancesResponse;
 import software.amazon.awssdk.services.ec2.model.Instance;
 
 /** What EC2 tells of members that are no instance of the group. */
-class ScalingGroupReaderTest {
+public class ScalingGroupReaderTest {
     /** What the SDK wants of every client. */
     private abstract static class Client {
         public String serviceName() {
@@ -32,7 +32,7 @@ class ScalingGroupReaderTest {
     }
 
     /** A group of one. */
-    static final class Scaling extends Client implements AutoScalingClient {
+    public static final class Scaling extends Client implements AutoScalingClient {
         @Override
         public DescribeAutoScalingGroupsResponse describeAutoScalingGroups(DescribeAutoScalingGroupsRequest request) {
             return DescribeAutoScalingGroupsResponse.builder()
@@ -43,10 +43,10 @@ class ScalingGroupReaderTest {
     }
 
     /** By id it tells of the group's instance, by address of another VPC's. */
-    static final class Ec2 extends Client implements Ec2Client {
+    public static final class Ec2 extends Client implements Ec2Client {
         private final UnaryOperator<String> address;
 
-        Ec2(UnaryOperator<String> address) {
+        public Ec2(UnaryOperator<String> address) {
             this.address = address;
         }
 

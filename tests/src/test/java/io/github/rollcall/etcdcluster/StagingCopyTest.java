@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Starts a copy of the etcd guide's cluster as the manual says. lbmanager and its announcer get the options of the guide's user data. */
-class StagingCopyTest {
+public class StagingCopyTest {
     private static final String NAME = "etcd.example.com";
     private static final String COPY_NAME = "staging.example.com";
 
@@ -81,7 +81,7 @@ class StagingCopyTest {
         return setting(userData, "KEY").replace("ZONE_ID", zone).replace("$address", address);
     }
 
-    static String setting(String userData, String variable) {
+    public static String setting(String userData, String variable) {
         Matcher line = Pattern.compile("\\b" + variable + "=([^'\\n]+)").matcher(userData);
         assertThat(line.find()).as(variable).isTrue();
         return line.group(1);

@@ -21,7 +21,7 @@ import java.util.function.Function;
  * The Auto Scaling group of the etcd guide, with the real members of a lab. It has a maximum size of 3, and uses {@code $Latest}.
  * It records an operator's requests to {@link #url}, and acts on them in {@link #refresh} and {@link #resize}.
  */
-final class RefreshingGroup implements AutoCloseable {
+public final class RefreshingGroup implements AutoCloseable {
     /** On this image, {@code etcd-watch} runs but etcd never starts. */
     static final String BROKEN_IMAGE = "ami-broken";
 
@@ -66,7 +66,7 @@ final class RefreshingGroup implements AutoCloseable {
     }
 
     /** Returns a successful response of Auto Scaling or EC2. */
-    static Response response(IamRequest request, String content) {
+    public static Response response(IamRequest request, String content) {
         String operation = request.parameters().get("Action");
         String result = request.action().startsWith("ec2:")
                 ? content

@@ -41,7 +41,7 @@ class ScheduleRulesTest {
         scene = new BackupScene(folder);
         local = new LocalMember(new EtcdOptions(), BackupScene.url(1), null) {
             @Override
-            Health health() {
+            public Health health() {
                 EtcdMaintenance.Report report =
                         new EtcdMaintenance.Report(scene.clusterId, 1, 1, scene.revision, "3.5.30", 1, 1, false);
                 return isServing ? new Serving(report, scene.members, Set.of()) : new Down("stopped");
@@ -58,7 +58,7 @@ class ScheduleRulesTest {
     private void restart(int keptBackups, Duration interval) {
         Coordination coordination = new Coordination(null, local, "i-1", null) {
             @Override
-            boolean isCoordinator() {
+            public boolean isCoordinator() {
                 return isCoordinator;
             }
 

@@ -16,11 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** One {@code --watch} daemon with its own metadata service, lifecycle hooks and view of AWS. */
-final class Watcher implements AutoCloseable {
+public final class Watcher implements AutoCloseable {
     final MetadataServer metadata;
-    final StandInAutoScaling hooks;
-    final AwsProxy aws;
-    final InProcess tool;
+    public final StandInAutoScaling hooks;
+    public final AwsProxy aws;
+    public final InProcess tool;
     InProcess.Run run;
 
     private final int port = Ports.next();
@@ -43,7 +43,7 @@ final class Watcher implements AutoCloseable {
                 .args(lifecycleOptions.split(" "));
     }
 
-    static Watcher of(EtcdLab lab, EtcdLab.Node node) {
+    public static Watcher of(EtcdLab lab, EtcdLab.Node node) {
         List<String> options = new ArrayList<>(lab.options(node.dataDir));
         options.addAll(List.of("--asg", lab.group));
         return new Watcher(node.id, node.address, options);

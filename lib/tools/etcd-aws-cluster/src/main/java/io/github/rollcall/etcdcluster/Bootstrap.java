@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>A founder that is late or has crashed takes the member list from a founder whose etcd has started.
  */
 @NullMarked
-final class Bootstrap implements AutoCloseable {
+public final class Bootstrap implements AutoCloseable {
     /** How long a node publishes its decision. The other nodes pause for at most 2 s between their attempts. */
     private static final Duration FAREWELL = Duration.ofSeconds(5);
     /** How long a refused node keeps its offer, so that the other nodes reach the same conclusion. */
@@ -33,7 +33,7 @@ final class Bootstrap implements AutoCloseable {
     /** The value of {@link #followed} at the previous decision to found a cluster. */
     private Optional<String> followedBefore = Optional.empty();
 
-    Bootstrap(ClusterObserver observer, OriginChooser origins, Shutdown shutdown) {
+    public Bootstrap(ClusterObserver observer, OriginChooser origins, Shutdown shutdown) {
         this.observer = observer;
         this.origins = origins;
         this.shutdown = shutdown;
@@ -45,7 +45,7 @@ final class Bootstrap implements AutoCloseable {
     }
 
     /** Updates the offer and then probes the group. The order matters: a node that is probed may probe this node at once. */
-    ClusterView observe(ClusterView unprobed) {
+    public ClusterView observe(ClusterView unprobed) {
         ClusterView known = unprobed.withOrigin(origins.current());
         if (known.data().isInitialised()) {
             offers.close();
@@ -71,7 +71,7 @@ final class Bootstrap implements AutoCloseable {
      *
      * @return the view to decide on, or empty if the offer has changed and the group must be observed again
      */
-    Optional<ClusterView> prepare(ClusterView view) {
+    public Optional<ClusterView> prepare(ClusterView view) {
         if (view.data().isInitialised() || view.mostUpToDateMember() != null) {
             // No other node's decision depends on this node's offer.
             offers.close();
@@ -101,7 +101,7 @@ final class Bootstrap implements AutoCloseable {
      *
      * @return true if this node may start etcd with the list; false if the group must be observed again
      */
-    boolean agree(ClusterView view, String list) {
+    public boolean agree(ClusterView view, String list) {
         String token = view.foundingToken();
         boolean wasPublished = offers.published.agreesWith(list, token);
         // A member that is still replaying its log looks like a started founder, so a follower needs two equal

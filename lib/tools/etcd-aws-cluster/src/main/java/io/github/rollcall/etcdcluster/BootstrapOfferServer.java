@@ -10,12 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executors;
 
 /** Publishes a {@link BootstrapOffer} at this node's peer port, as long as no etcd listens there. For one thread. */
-final class BootstrapOfferServer implements AutoCloseable {
-    volatile BootstrapOffer published;
+public final class BootstrapOfferServer implements AutoCloseable {
+    public volatile BootstrapOffer published;
     private HttpServer server;
 
     /** Listens where etcd will. @throws IOException when it cannot */
-    void open(String address, int port) throws IOException {
+    public void open(String address, int port) throws IOException {
         server = HttpServer.create(new InetSocketAddress(address, port), 0);
         // One each: a client that is silent holds nobody up.
         server.setExecutor(Executors.newCachedThreadPool(new DaemonThreads("bootstrap-offer")));
@@ -23,7 +23,7 @@ final class BootstrapOfferServer implements AutoCloseable {
         server.start();
     }
 
-    boolean isOpen() {
+    public boolean isOpen() {
         return server != null;
     }
 

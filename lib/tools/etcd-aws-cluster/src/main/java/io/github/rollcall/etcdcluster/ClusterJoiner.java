@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * does no harm, because the next observation shows its effect. Not thread-safe.
  */
 @NullMarked
-final class ClusterJoiner implements AutoCloseable {
+public final class ClusterJoiner implements AutoCloseable {
     /** The pause between two observations that must agree, because another node may be taking the same step. */
     static final Duration SETTLE = Duration.ofSeconds(1);
 
@@ -41,7 +41,7 @@ final class ClusterJoiner implements AutoCloseable {
      *
      * @param store null without {@code --backup-url}
      */
-    ClusterJoiner(
+    public ClusterJoiner(
             Mode mode, ClusterObserver observer, EtcdOptions etcd, @Nullable BackupStore store, Shutdown shutdown) {
         this.mode = mode;
         this.observer = observer;
@@ -93,7 +93,7 @@ final class ClusterJoiner implements AutoCloseable {
     }
 
     /** Observes once without publishing an offer or changing anything. */
-    ClusterView inspect() {
+    public ClusterView inspect() {
         ClusterView view = observer.observe().withOrigin(origins.current());
         if (mode == Mode.START && view.data().isInitialised()) {
             // Only a real restart continues without a usable token.
@@ -106,7 +106,7 @@ final class ClusterJoiner implements AutoCloseable {
         return view.withOrigin(origins.fresh(view));
     }
 
-    Decision decide(ClusterView view) {
+    public Decision decide(ClusterView view) {
         Decision decision =
                 switch (mode) {
                     case START -> StartRules.decide(view);

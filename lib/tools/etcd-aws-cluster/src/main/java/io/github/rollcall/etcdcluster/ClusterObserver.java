@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param endpoints further client URLs to ask, where a cluster is expected
  * @param me this instance, or null for a machine that is no member
  */
-record ClusterObserver(
+public record ClusterObserver(
         ClusterOptions options,
         List<URI> endpoints,
         InstanceIdentity me,
@@ -31,7 +31,7 @@ record ClusterObserver(
         DecisionLog log) {
 
     /** What the observation is for. This determines which sources are required. */
-    enum Purpose {
+    public enum Purpose {
         /** A start needs the data directory. Without data, it also needs the group and EC2's state of every member. */
         START,
         /** A start without the metadata service usually cannot read the group, so it also probes the members that its data lists. */
@@ -43,7 +43,7 @@ record ClusterObserver(
     }
 
     /** Returns what this instance knows without reading its disk or calling AWS. */
-    ClusterView local() {
+    public ClusterView local() {
         String address = me == null ? null : ownAddress();
         if (address == null) {
             throw addressUnknown();
@@ -52,7 +52,7 @@ record ClusterObserver(
     }
 
     /** Returns the result of {@link #local} with what the disk tells. */
-    ClusterView withData(ClusterView local) {
+    public ClusterView withData(ClusterView local) {
         return new ClusterView(local.id(), local.address(), data(), local.group(), options, List.of());
     }
 
@@ -70,12 +70,12 @@ record ClusterObserver(
     }
 
     /** Everything, for a node that publishes no offer. */
-    ClusterView observe() {
+    public ClusterView observe() {
         return probed(unprobed(), null);
     }
 
     /** What the disk and AWS tell. Without AWS, a node that has its data is still told what it needs. */
-    ClusterView unprobed() {
+    public ClusterView unprobed() {
         if (me == null) {
             return new ClusterView("", "", DataDirectory.NO_DATA, groups.read(), options, List.of());
         }
@@ -113,7 +113,7 @@ record ClusterObserver(
     }
 
     /** What the group's etcds tell, in addition. @param ownOffer a peer URL at which this process publishes its offer, or null */
-    ClusterView probed(ClusterView known, String ownOffer) {
+    public ClusterView probed(ClusterView known, String ownOffer) {
         boolean isOffering = ownOffer != null;
         List<ProbeResult> found = probeGroup(known, isOffering);
         ClusterView view = known.withUrls(schemes(known, found, isOffering));

@@ -20,8 +20,8 @@ public final class ClusterOptions extends OptionGroup {
 
     private static final String PROXY_ASG = "PROXY_ASG";
 
-    static final Path DEFAULT_DATA_DIR = Path.of("/var/lib/etcd");
-    static final String FALLBACK_TOKEN = "etcd-cluster";
+    public static final Path DEFAULT_DATA_DIR = Path.of("/var/lib/etcd");
+    public static final String FALLBACK_TOKEN = "etcd-cluster";
 
     @Option(
             names = "--asg",
@@ -70,24 +70,24 @@ public final class ClusterOptions extends OptionGroup {
             names = "--listen",
             paramLabel = "any|private",
             description = "Make etcd listen on all addresses or only on the private address (default: any).")
-    Listen listen = Listen.ANY;
+    public Listen listen = Listen.ANY;
 
-    enum Listen {
+    public enum Listen {
         ANY,
         PRIVATE
     }
 
     @Option(names = "--token", paramLabel = "NAME", description = "Initial cluster token (default: the group's name).")
-    String token;
+    public String token;
 
     @Option(
             names = "--max-members",
             paramLabel = "N",
             description = "Maximum number of members (default: ${DEFAULT-VALUE}).")
-    int maxMembers = 7;
+    public int maxMembers = 7;
 
     @Option(names = "--learner", description = "Join as a learner; run --promote after etcd has started.")
-    boolean learner;
+    public boolean learner;
 
     @Option(
             names = "--peer-timeout",
@@ -130,17 +130,17 @@ public final class ClusterOptions extends OptionGroup {
         return !environment().getOrDefault(PROXY_ASG, "").isBlank();
     }
 
-    RestoreChoice restore() {
+    public RestoreChoice restore() {
         return RestoreChoice.of(restore);
     }
 
     /** Returns the environment variables, which etcd is expected to share. */
-    Map<String, String> variables() {
+    public Map<String, String> variables() {
         return environment();
     }
 
     /** Whether the operator says where etcd has its data. An empty variable does not, and etcd ignores it, too. */
-    boolean isDataDirGiven() {
+    public boolean isDataDirGiven() {
         return dataDir != null && !dataDir.toString().isEmpty();
     }
 
@@ -149,38 +149,38 @@ public final class ClusterOptions extends OptionGroup {
         return isDataDirGiven() || Files.exists(DEFAULT_DATA_DIR.resolve("member"));
     }
 
-    Path dataDir() {
+    public Path dataDir() {
         return isDataDirGiven() ? dataDir : DEFAULT_DATA_DIR;
     }
 
     /** Null for the usual place, as where the variable is empty. */
-    Path walDir() {
+    public Path walDir() {
         return walDir == null || walDir.toString().isEmpty() ? null : walDir;
     }
 
     /** Returns the scheme that the user has chosen for a port. {@link SchemeRules} chooses the others. */
-    Optional<String> scheme(EtcdPort port) {
+    public Optional<String> scheme(EtcdPort port) {
         return Optional.ofNullable(port == EtcdPort.CLIENT ? clientScheme : peerScheme)
                 .or(() -> Optional.ofNullable(environment().get(port.schemeVariable()))
                         .filter(value -> !value.isEmpty()));
     }
 
     /** Returns the URLs with these schemes and the configured ports. */
-    EtcdUrls urls(String client, String peer) {
+    public EtcdUrls urls(String client, String peer) {
         return new EtcdUrls(client, clientPort, peer, peerPort);
     }
 
     /** The token where the group has this name, which may be empty where it is not known. */
-    String token(String group) {
+    public String token(String group) {
         return token != null ? token : group.isEmpty() ? FALLBACK_TOKEN : group;
     }
 
-    void check() {
+    public void check() {
         checkConnections();
         checkMaxMembers();
     }
 
-    void checkConnections() {
+    public void checkConnections() {
         for (EtcdPort port : EtcdPort.values()) {
             scheme(port)
                     .ifPresent(scheme -> check(
@@ -199,21 +199,21 @@ public final class ClusterOptions extends OptionGroup {
         check((peerCert == null) == (peerKey == null), "--peer-cert and --peer-key must be used together");
     }
 
-    void checkMaxMembers() {
+    public void checkMaxMembers() {
         check(maxMembers >= 1, "--max-members is " + maxMembers + ": expected at least 1");
     }
 
-    void checkUsableWithoutStore() {
+    public void checkUsableWithoutStore() {
         check(
                 !restore().needsStore(),
                 "--restore needs --backup-url or ROLLCALL_BACKUP_URL, which name the backup store");
     }
 
-    Prober prober(EtcdOptions etcd) {
+    public Prober prober(EtcdOptions etcd) {
         return prober(etcd, Prober.Need.STATUS);
     }
 
-    Prober prober(EtcdOptions etcd, Prober.Need need) {
+    public Prober prober(EtcdOptions etcd, Prober.Need need) {
         PemPaths peer = new PemPaths(peerCacert, peerCert, peerKey);
         PemPaths client = new PemPaths(etcd.trust(), etcd.certificate(), etcd.key());
         Optional<String> scheme = scheme(EtcdPort.PEER);

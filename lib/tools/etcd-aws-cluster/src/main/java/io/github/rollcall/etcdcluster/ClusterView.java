@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * @param urls the schemes and the ports of this node and of the group's other instances
  * @param origin the data that a new cluster would start with
  */
-record ClusterView(
+public record ClusterView(
         String id,
         String address,
         DataDirectory data,
@@ -33,10 +33,10 @@ record ClusterView(
         List<ProbeResult> probes,
         EtcdUrls urls,
         Origin origin) {
-    static final Comparator<ProbeResult> BY_APPLIED_INDEX =
+    public static final Comparator<ProbeResult> BY_APPLIED_INDEX =
             Comparator.comparing(s -> s.status() == null ? 0 : s.status().appliedIndex(), Long::compareUnsigned);
 
-    ClusterView(
+    public ClusterView(
             String id,
             String address,
             DataDirectory data,
@@ -54,24 +54,24 @@ record ClusterView(
                 new Origin.Empty());
     }
 
-    ClusterView withOrigin(Origin other) {
+    public ClusterView withOrigin(Origin other) {
         return new ClusterView(id, address, data, group, options, probes, urls, other);
     }
 
-    ClusterView withGroup(ScalingGroup other) {
+    public ClusterView withGroup(ScalingGroup other) {
         return new ClusterView(id, address, data, other, options, probes, urls, origin);
     }
 
-    ClusterView withUrls(EtcdUrls other) {
+    public ClusterView withUrls(EtcdUrls other) {
         return new ClusterView(id, address, data, group, options, probes, other, origin);
     }
 
     /** Returns the token that a new cluster with this view's origin would have. */
-    String foundingToken() {
+    public String foundingToken() {
         return origin.token(token());
     }
 
-    Kind kindOf(ProbeResult probe) {
+    public Kind kindOf(ProbeResult probe) {
         return probe.kind(this::mayBeFounders);
     }
 
@@ -92,7 +92,7 @@ record ClusterView(
     }
 
     /** Returns the member lists that could be those of founders, with every member named. */
-    List<EtcdMembership> unstartedLists() {
+    public List<EtcdMembership> unstartedLists() {
         return probes.stream()
                 .map(ProbeResult::list)
                 .filter(list -> list != null && isUnstarted(list))
@@ -101,7 +101,7 @@ record ClusterView(
     }
 
     /** Names each unnamed member after the instance at its address, so that all founders derive the same list. */
-    EtcdMembership named(EtcdMembership founders) {
+    public EtcdMembership named(EtcdMembership founders) {
         List<EtcdMember> members = founders.members().stream()
                 .map(m -> {
                     GroupInstance there =
@@ -116,44 +116,44 @@ record ClusterView(
     }
 
     /** Returns true if this node has no data and no member of a cluster that ever had a quorum responds. */
-    boolean mayFound() {
+    public boolean mayFound() {
         return !data.isInitialised()
                 && probes.stream().allMatch(p -> p.status() == null && (p.list() == null || isUnstarted(p.list())));
     }
 
-    String token() {
+    public String token() {
         return options.token(group.name());
     }
 
-    String peerUrl() {
+    public String peerUrl() {
         return urls().peer(address);
     }
 
-    String listenAddress() {
+    public String listenAddress() {
         String any = address.contains(":") ? "::" : "0.0.0.0";
         return options.listen == ClusterOptions.Listen.PRIVATE ? address : any;
     }
 
     /** This instance, as the group has it, or null. */
-    GroupInstance self() {
+    public GroupInstance self() {
         return group.byId(id);
     }
 
     /** Why this instance is not to serve, in words, or null where the group counts it. */
-    String whyNotToServe() {
+    public String whyNotToServe() {
         GroupInstance self = self();
         return self == null ? "not in the group" : !self.counts() || !self.isAlive() ? self.words() : null;
     }
 
     /** A member that is this node: by its name, or at its peer URL and not another instance's, or at its address and with its data here. */
-    boolean isOurs(EtcdMember m) {
+    public boolean isOurs(EtcdMember m) {
         return m.name().equals(id)
                 || !ScalingGroup.isInstanceId(m.name()) && m.peerUrls().contains(peerUrl())
                 || m.id() == data.memberId() && m.peerUrls().stream().anyMatch(this::isHere);
     }
 
     /** The member that is this node, of several one that has run, or null. */
-    EtcdMember ownMember(EtcdMembership cluster) {
+    public EtcdMember ownMember(EtcdMembership cluster) {
         return cluster.members().stream()
                 .filter(this::isOurs)
                 .max(Comparator.comparing(EtcdMember::hasStarted))
@@ -161,7 +161,7 @@ record ClusterView(
     }
 
     /** Whether other members find this node's etcd at one of these URLs. A host name may be anyone's, and is believed. */
-    boolean isReachedAt(List<String> peerUrls) {
+    public boolean isReachedAt(List<String> peerUrls) {
         return peerUrls.stream()
                 .anyMatch(url -> urls().isPeer(url) ? isHere(url) : IpAddress.canonical(EtcdUrls.address(url)) == null);
     }
@@ -173,12 +173,12 @@ record ClusterView(
                 || self() != null && self().addresses().contains(host);
     }
 
-    List<ProbeResult> found(Kind... kinds) {
+    public List<ProbeResult> found(Kind... kinds) {
         return probes.stream().filter(s -> Set.of(kinds).contains(kindOf(s))).toList();
     }
 
     /** What was found at a peer URL, or null where it was not probed. */
-    ProbeResult at(String peerUrl) {
+    public ProbeResult at(String peerUrl) {
         return probes.stream()
                 .filter(x -> x.peerUrl().equals(peerUrl))
                 .findFirst()
@@ -186,7 +186,7 @@ record ClusterView(
     }
 
     /** Whether a member of the cluster answers at a peer URL, as it would answer another member. */
-    boolean isMemberAt(String peerUrl, long clusterId) {
+    public boolean isMemberAt(String peerUrl, long clusterId) {
         ProbeResult found = at(peerUrl);
         return found != null
                 && found.peer().list() != null
@@ -194,17 +194,17 @@ record ClusterView(
     }
 
     /** What a member reported of itself, wherever it was found, or null. */
-    ProbeResult of(EtcdMember m) {
+    public ProbeResult of(EtcdMember m) {
         return probes.stream().filter(s -> s.isOf(m)).findFirst().orElse(null);
     }
 
     /** Whom to believe and to ask: the one with a quorum that has applied most of its cluster's log. Or null. */
-    ProbeResult mostUpToDateMember() {
+    public ProbeResult mostUpToDateMember() {
         return found(Kind.SERVING).stream().max(BY_APPLIED_INDEX).orElse(null);
     }
 
     /** The members as the best of these lists them: who has a quorum goes before, then who has applied most of the log. Or null. */
-    EtcdMembership listedBy(Predicate<ProbeResult> condition) {
+    public EtcdMembership listedBy(Predicate<ProbeResult> condition) {
         return probes.stream()
                 .filter(x -> x.list() != null && condition.test(x))
                 .max(Comparator.comparing((ProbeResult x) -> kindOf(x) == Kind.SERVING)
@@ -218,12 +218,12 @@ record ClusterView(
     }
 
     /** The members, or null where no cluster was found that ever had a quorum. */
-    EtcdMembership knownMembers() {
+    public EtcdMembership knownMembers() {
         return listedBy(members()::contains);
     }
 
     /** The ids of all clusters that ever had a quorum and of which a member answers. */
-    Set<Long> clusterIds() {
+    public Set<Long> clusterIds() {
         return members().stream()
                 .map(ProbeResult::clusterId)
                 .filter(clusterId -> clusterId != 0)
@@ -231,12 +231,12 @@ record ClusterView(
     }
 
     /** Whether a member, or something that may be it, answers. */
-    boolean answers(EtcdMember m) {
+    public boolean answers(EtcdMember m) {
         return probes.stream().anyMatch(s -> mayBe(s, m));
     }
 
     /** The same, on another instance than this one: what runs here may be found under other URLs, too. */
-    boolean answersElsewhere(EtcdMember m) {
+    public boolean answersElsewhere(EtcdMember m) {
         return probes.stream().noneMatch(s -> s.isOf(m) && isHere(s.clientUrl()))
                 && probes.stream().anyMatch(s -> mayBe(s, m) && !isHere(s.clientUrl()));
     }
@@ -254,12 +254,12 @@ record ClusterView(
                         && m.peerUrls().contains(found.peerUrl());
     }
 
-    boolean isGone(EtcdMember m) {
+    public boolean isGone(EtcdMember m) {
         return group.isGone(m, urls());
     }
 
     /** The other instance at whose address a member is listed, or null: a dead member's disk may be there, and about to start. */
-    GroupInstance instanceListedFor(EtcdMember m) {
+    public GroupInstance instanceListedFor(EtcdMember m) {
         GroupInstance there = group.byAddress(EtcdUrls.address(m.peerUrls().get(0)));
         ProbeResult found = there == null ? null : at(urls().peer(there.address()));
         // One that runs a member of its own has only taken over the address.
@@ -268,7 +268,7 @@ record ClusterView(
     }
 
     /** Whether nothing can be hidden behind a member where there is no quorum: it was found, has no data, or is gone. */
-    boolean isAccountedFor(EtcdMember m) {
+    public boolean isAccountedFor(EtcdMember m) {
         return isGone(m)
                 || Arrays.asList(Kind.LEADERLESS, Kind.LEARNING, Kind.NO_DATA).contains(kindAt(m));
     }
@@ -279,15 +279,15 @@ record ClusterView(
         return found == null ? null : kindOf(found);
     }
 
-    static int voters(EtcdMembership cluster) {
+    public static int voters(EtcdMembership cluster) {
         return (int) cluster.members().stream().filter(m -> !m.learner()).count();
     }
 
-    static int quorum(int voters) {
+    public static int quorum(int voters) {
         return voters / 2 + 1;
     }
 
-    int healthyVoters(EtcdMembership cluster, Predicate<EtcdMember> condition) {
+    public int healthyVoters(EtcdMembership cluster, Predicate<EtcdMember> condition) {
         return (int) cluster.members().stream()
                 .filter(m -> !m.learner() && condition.test(m))
                 .filter(m -> found(Kind.SERVING).stream().anyMatch(s -> s.isOf(m)))
@@ -295,13 +295,13 @@ record ClusterView(
     }
 
     /** Whether what is left without a member would be a quorum, as far as can be seen from here. */
-    boolean canSpare(EtcdMembership cluster, EtcdMember gone) {
+    public boolean canSpare(EtcdMembership cluster, EtcdMember gone) {
         int left = voters(cluster) - (gone.learner() ? 0 : 1);
         return left > 0 && healthyVoters(cluster, m -> m.id() != gone.id()) >= quorum(left);
     }
 
     /** The list with which the group's instances would start a new cluster, or null where it cannot be made yet. */
-    String firstList() {
+    public String firstList() {
         return group.whyIncomplete() != null
                 ? null
                 : group.firstMembers(options.maxMembers).stream()
@@ -311,7 +311,7 @@ record ClusterView(
     }
 
     /** The list of the first nodes that have started, where this node is in it; else null. */
-    String followedList() {
+    public String followedList() {
         List<ProbeResult> started = found(Kind.BOOTSTRAPPING);
         String list =
                 started.isEmpty() ? "" : initialCluster(named(started.get(0).list()));
@@ -319,7 +319,7 @@ record ClusterView(
     }
 
     /** For {@code initial-cluster}. etcd compares the peer URLs, and of the names only this node's: others may be called by their id. */
-    String initialCluster(EtcdMembership cluster) {
+    public String initialCluster(EtcdMembership cluster) {
         Set<String> taken = new HashSet<>(Set.of(id));
         return cluster.members().stream()
                 .flatMap(m -> {
@@ -331,7 +331,7 @@ record ClusterView(
                 .collect(Collectors.joining(","));
     }
 
-    String missing(EtcdMembership cluster) {
+    public String missing(EtcdMembership cluster) {
         return cluster.members().stream()
                 .filter(m -> of(m) == null)
                 .map(m -> m.label() + " ("
@@ -342,7 +342,7 @@ record ClusterView(
                 .collect(Collectors.joining(", "));
     }
 
-    String findings() {
+    public String findings() {
         String all = probes.stream()
                 .map(x -> x.who() + " (" + kindOf(x)
                         + (x.clusterId() == 0 ? "" : ", cluster " + Long.toHexString(x.clusterId()))

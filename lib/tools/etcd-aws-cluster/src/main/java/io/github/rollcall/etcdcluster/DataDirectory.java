@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * @param isOnSystemDisk whether the log is on the disk that the system is on, which no other instance had
  * @param hasUnreadableMembers whether the members could not be read. A member that has never served can also list none.
  */
-record DataDirectory(
+public record DataDirectory(
         boolean isInitialised,
         long memberId,
         long clusterId,
@@ -44,12 +44,12 @@ record DataDirectory(
         boolean isOnSystemDisk,
         boolean hasUnreadableMembers) {
     /** One that is absent, never used, or emptied, or whose etcd was killed before it began. */
-    static final DataDirectory NO_DATA = new DataDirectory(false, 0, 0, new EtcdMembership(0, List.of()), false);
+    public static final DataDirectory NO_DATA = new DataDirectory(false, 0, 0, new EtcdMembership(0, List.of()), false);
 
     private static final int LARGEST_FIRST_RECORDS = 4096;
-    static final String DATABASE = "member/snap/db";
+    public static final String DATABASE = "member/snap/db";
 
-    DataDirectory(
+    public DataDirectory(
             boolean isInitialised, long memberId, long clusterId, EtcdMembership members, boolean isOnSystemDisk) {
         this(isInitialised, memberId, clusterId, members, isOnSystemDisk, false);
     }
@@ -58,13 +58,13 @@ record DataDirectory(
      * Looks at one, also while etcd runs. @param walDir etcd's {@code --wal-dir}, or null for the usual place
      * @throws RollcallException configuration when it may not be read, data when its log is damaged or missing
      */
-    static DataDirectory read(Path dataDir, Path walDir) {
+    public static DataDirectory read(Path dataDir, Path walDir) {
         DataDirectory data = readWithoutMembers(dataDir, walDir);
         return data.isInitialised ? data.withMembers(dataDir, wal(dataDir, walDir)) : data;
     }
 
     /** Like {@link #read}, but leaves {@link #membersOnDisk} empty. Reading the members needs the snapshot and the whole log. */
-    static DataDirectory readWithoutMembers(Path dataDir, Path walDir) {
+    public static DataDirectory readWithoutMembers(Path dataDir, Path walDir) {
         Path wal = wal(dataDir, walDir);
         for (Path dir : List.of(dataDir, wal)) {
             if (Files.isSymbolicLink(dir) && !Files.exists(dir)) {
@@ -92,7 +92,7 @@ record DataDirectory(
     }
 
     /** A founder, also of a restored cluster, counts as started only after the cluster has had a quorum. */
-    Optional<EtcdMember> startedMember() {
+    public Optional<EtcdMember> startedMember() {
         return Optional.ofNullable(membersOnDisk.byId(memberId)).filter(EtcdMember::hasStarted);
     }
 

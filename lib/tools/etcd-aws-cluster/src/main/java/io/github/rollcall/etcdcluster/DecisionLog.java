@@ -6,29 +6,29 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** Logs each reason once, not at every observation. Not thread-safe. */
-final class DecisionLog {
+public final class DecisionLog {
     private final Log log;
     private final Set<String> reported = new HashSet<>();
 
-    DecisionLog(String subject) {
+    public DecisionLog(String subject) {
         log = Log.of(subject);
     }
 
-    void report(String event, String reason) {
+    public void report(String event, String reason) {
         if (reported.add(reason)) {
             log.info(event, "reason", reason);
         }
     }
 
     /** The same for what is missing, which {@code -q} shows, too. */
-    void warn(String event, String reason) {
+    public void warn(String event, String reason) {
         if (reported.add(reason)) {
             log.warn(event, "reason", reason);
         }
     }
 
     /** Logs a warning that {@code --check} reports too. */
-    void warn(Finding finding) {
+    public void warn(Finding finding) {
         if (reported.add(finding.detail())) {
             log.warn(finding.detail() + "; " + finding.remedy());
         }

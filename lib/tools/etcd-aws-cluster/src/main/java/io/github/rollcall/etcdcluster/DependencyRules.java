@@ -21,9 +21,9 @@ import org.jspecify.annotations.NullMarked;
  * the ports and the options for etcd's client, because etcd's parameters and the checks of the data depend on them.
  */
 @NullMarked
-final class DependencyRules {
+public final class DependencyRules {
     /** A dependency of founding, joining or a backup. */
-    enum Dependency {
+    public enum Dependency {
         BACKUPS("the backup settings"),
         METADATA("the metadata service"),
         MEMBER_LIMIT("--max-members"),
@@ -42,7 +42,7 @@ final class DependencyRules {
     private final Predicate<String> isLocalAddress;
     private final List<Failure> failures = new ArrayList<>();
 
-    DependencyRules(Supplier<DataDirectory> disk, Predicate<String> isLocalAddress) {
+    public DependencyRules(Supplier<DataDirectory> disk, Predicate<String> isLocalAddress) {
         this.disk = disk;
         this.isLocalAddress = isLocalAddress;
     }
@@ -53,7 +53,7 @@ final class DependencyRules {
     }
 
     /** Returns the result of a step, or empty if the step has failed and the start may continue until {@link #confirm}. */
-    <T> Optional<T> attempt(Dependency dependency, Supplier<Optional<T>> step) {
+    public <T> Optional<T> attempt(Dependency dependency, Supplier<Optional<T>> step) {
         try {
             return step.get();
         } catch (RollcallException e) {
@@ -75,7 +75,7 @@ final class DependencyRules {
     }
 
     /** Returns this instance. The member's data supplies the identity if the lookup fails, and the address if the result has none. */
-    InstanceIdentity identify(Supplier<InstanceIdentity> lookup) {
+    public InstanceIdentity identify(Supplier<InstanceIdentity> lookup) {
         InstanceIdentity me = attempt(Dependency.METADATA, () -> Optional.of(lookup.get()))
                 .or(this::identityOnDisk)
                 .orElseThrow(this::firstFailure);

@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
 
 /** Reads etcd's variables as etcd does. */
 @NullMarked
-final class EffectiveVariables {
-    static final String FORCE_NEW_CLUSTER = "ETCD_FORCE_NEW_CLUSTER";
+public final class EffectiveVariables {
+    public static final String FORCE_NEW_CLUSTER = "ETCD_FORCE_NEW_CLUSTER";
 
     /** etcd parses a boolean with Go's {@code strconv.ParseBool}. */
     private static final Set<String> ON = Set.of("1", "t", "T", "true", "True", "TRUE");
@@ -24,7 +24,7 @@ final class EffectiveVariables {
         return ON.contains(value(variables, name));
     }
 
-    static boolean forcesNewCluster(Map<String, String> variables) {
+    public static boolean forcesNewCluster(Map<String, String> variables) {
         return isOn(variables, FORCE_NEW_CLUSTER);
     }
 }

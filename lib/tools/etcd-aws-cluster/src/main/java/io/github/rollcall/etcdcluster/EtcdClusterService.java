@@ -62,7 +62,8 @@ public record EtcdClusterService(
         return run(mode, startup, store, DependencyRules.strict());
     }
 
-    EtcdEnvironment run(Mode mode, StartupPatience startup, @Nullable BackupStore store, DependencyRules dependencies) {
+    public EtcdEnvironment run(
+            Mode mode, StartupPatience startup, @Nullable BackupStore store, DependencyRules dependencies) {
         Mode task = effective(mode);
         StartupPatience atBoot = task == Mode.START ? startup : new StartupPatience(Duration.ZERO);
         return inBackground(task, store, dependencies, (log, joiner) -> new WaitPolicy(patience, atBoot, log, shutdown)
@@ -89,7 +90,7 @@ public record EtcdClusterService(
         return mode == Mode.START && options.isProxy() ? Mode.CLIENT : mode;
     }
 
-    ClusterObserver observer(Prober prober, Purpose purpose) {
+    public ClusterObserver observer(Prober prober, Purpose purpose) {
         DecisionLog log = new DecisionLog(me == null ? TOOL : me.id());
         return new ClusterObserver(options, etcd.endpointsOfOption(), me, groups, prober, purpose, log);
     }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param lines in the order in which they are printed; none where there is nothing to tell
  */
 public record EtcdEnvironment(List<String> lines) {
-    static final EtcdEnvironment NOTHING = new EtcdEnvironment(List.of());
+    public static final EtcdEnvironment NOTHING = new EtcdEnvironment(List.of());
 
     private static final String PRINTABLE = "[A-Za-z0-9_.:/,=@%+\\[\\]-]+";
 
@@ -28,21 +28,21 @@ public record EtcdEnvironment(List<String> lines) {
         lines.forEach(EtcdEnvironment::checkPrintable);
     }
 
-    static EtcdEnvironment ofFounder(ClusterView view, String initialCluster) {
+    public static EtcdEnvironment ofFounder(ClusterView view, String initialCluster) {
         return ofMember(view, "new", initialCluster, view.token());
     }
 
     /** The state is "existing", so that these parameters cannot start an empty member with the ids of the restored cluster. */
-    static EtcdEnvironment ofRestoredFounder(ClusterView view, String initialCluster) {
+    public static EtcdEnvironment ofRestoredFounder(ClusterView view, String initialCluster) {
         return ofMember(view, "existing", initialCluster, view.foundingToken());
     }
 
-    static EtcdEnvironment ofExistingMember(ClusterView view, String initialCluster) {
+    public static EtcdEnvironment ofExistingMember(ClusterView view, String initialCluster) {
         return ofMember(view, "existing", initialCluster, view.token());
     }
 
     /** etcd ignores the token if it has data, so a token that cannot be printed is replaced. */
-    static EtcdEnvironment ofRestart(ClusterView view, String initialCluster) {
+    public static EtcdEnvironment ofRestart(ClusterView view, String initialCluster) {
         String token = view.token().matches(PRINTABLE) ? view.token() : ClusterOptions.FALLBACK_TOKEN;
         return ofMember(view, "existing", initialCluster, token);
     }
@@ -71,7 +71,7 @@ public record EtcdEnvironment(List<String> lines) {
     }
 
     /** The client URLs of the group's cluster, without its learners, which answer no clients, and without the dead. */
-    static EtcdEnvironment ofClients(ClusterView view) {
+    public static EtcdEnvironment ofClients(ClusterView view) {
         return new EtcdEnvironment(List.of(view.knownMembers().members().stream()
                 .filter(m -> !m.learner() && (!view.isGone(m) || view.answers(m)))
                 .flatMap(m -> m.clientUrls().stream())

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the paths that etcd could not write, if it has this process's user and sandbox. Changes nothing. */
 @NullMarked
-final class EtcdPaths {
+public final class EtcdPaths {
     private static final Set<String> STREAMS = Set.of("", "default", "stderr", "stdout", "systemd/journal");
 
     /** This version has log rotation, and its default logger can write to a file. */
@@ -42,7 +42,7 @@ final class EtcdPaths {
     private EtcdPaths() {}
 
     /** Throws the first of the problems as a configuration error. */
-    static void refuseAny(List<Finding> problems) {
+    public static void refuseAny(List<Finding> problems) {
         if (!problems.isEmpty()) {
             Finding first = problems.get(0);
             throw RollcallException.withRemedy(ExitCode.CONFIG, first.detail(), first.remedy(), null);
@@ -50,7 +50,7 @@ final class EtcdPaths {
     }
 
     /** Returns a warning for each directory in which etcd could not store its data. etcd creates missing directories. */
-    static List<Finding> dataProblems(Path dataDir, @Nullable Path walDir, DataDirectory data) {
+    public static List<Finding> dataProblems(Path dataDir, @Nullable Path walDir, DataDirectory data) {
         List<Finding> problems = new ArrayList<>();
         unwritableDirectory(dataDir, "its data", CHECK_MOUNT + remedy(dataDir.toAbsolutePath()))
                 .ifPresent(problems::add);
@@ -66,12 +66,12 @@ final class EtcdPaths {
     }
 
     /** Returns true if the unit's command states that etcd has this process's user and mounts. */
-    static boolean isSandboxOfEtcd(Map<String, String> variables) {
+    public static boolean isSandboxOfEtcd(Map<String, String> variables) {
         return variables.containsKey(SHIPPED_UNIT);
     }
 
     /** Returns a warning if etcd could not rename its first write-ahead log to this directory. */
-    static List<Finding> walProblems(@Nullable Path walDir, DataDirectory data) {
+    public static List<Finding> walProblems(@Nullable Path walDir, DataDirectory data) {
         return walDir != null && !data.isInitialised() && isMountPoint(walDir)
                 ? List.of(Finding.warning(
                         walDir + " is a mount point, so etcd could not create its write-ahead log",
@@ -80,7 +80,7 @@ final class EtcdPaths {
     }
 
     /** Returns a warning for each log output without which etcd would not start. */
-    static List<Finding> logProblems(Map<String, String> variables, EtcdVersion version) {
+    public static List<Finding> logProblems(Map<String, String> variables, EtcdVersion version) {
         List<String> outputs = outputs(variables).distinct().toList();
         if (outputs.size() > 1 && outputs.contains("default")) {
             return List.of(Finding.warning(
@@ -96,7 +96,7 @@ final class EtcdPaths {
     }
 
     /** Returns the warnings about log files that do not prove that etcd would fail. */
-    static List<Finding> logWarnings(Map<String, String> variables, EtcdVersion version) {
+    public static List<Finding> logWarnings(Map<String, String> variables, EtcdVersion version) {
         if (rotatesLog(variables, version)) {
             // With rotation, etcd creates the directory, and starts even if that fails.
             return logFiles(variables)

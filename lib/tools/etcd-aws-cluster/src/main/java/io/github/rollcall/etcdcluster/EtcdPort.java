@@ -11,12 +11,12 @@ import org.jspecify.annotations.NullMarked;
 
 /** One of etcd's two ports, with the variables that configure its TLS. */
 @NullMarked
-enum EtcdPort {
+public enum EtcdPort {
     CLIENT("ETCD_", "ETCD_LISTEN_CLIENT_URLS", "ETCD_ADVERTISE_CLIENT_URLS"),
     PEER("ETCD_PEER_", "ETCD_LISTEN_PEER_URLS", "ETCD_INITIAL_ADVERTISE_PEER_URLS");
 
-    static final String HTTP = "http";
-    static final String HTTPS = "https";
+    public static final String HTTP = "http";
+    public static final String HTTPS = "https";
 
     /** etcd ignores an empty variable, and reads the other values as false. */
     private static final Set<String> OFF = Set.of("", "0", "f", "F", "false", "False", "FALSE");
@@ -31,24 +31,24 @@ enum EtcdPort {
         this.advertisedUrls = advertisedUrls;
     }
 
-    String schemeVariable() {
+    public String schemeVariable() {
         return "ETCD_" + name() + "_SCHEME";
     }
 
-    String certificateVariable() {
+    public String certificateVariable() {
         return prefix + "CERT_FILE";
     }
 
-    String scheme(EtcdUrls urls) {
+    public String scheme(EtcdUrls urls) {
         return this == CLIENT ? urls.clientScheme() : urls.peerScheme();
     }
 
-    List<String> urls(EtcdMember member) {
+    public List<String> urls(EtcdMember member) {
         return this == CLIENT ? member.clientUrls() : member.peerUrls();
     }
 
     /** Returns true if the variables give this port a certificate, or an https URL whose certificate can be in etcd's flags. */
-    boolean asksForTls(Map<String, String> variables) {
+    public boolean asksForTls(Map<String, String> variables) {
         return hasCertificateFile(variables) || isAutomatic(variables) || hasHttpsUrl(variables);
     }
 
@@ -57,16 +57,16 @@ enum EtcdPort {
     }
 
     /** Returns true if etcd would generate a self-signed certificate for this port. */
-    boolean isAutomatic(Map<String, String> variables) {
+    public boolean isAutomatic(Map<String, String> variables) {
         return EffectiveVariables.isOn(variables, prefix + "AUTO_TLS") && !hasCertificateFile(variables);
     }
 
-    boolean hasHttpsUrl(Map<String, String> variables) {
+    public boolean hasHttpsUrl(Map<String, String> variables) {
         return httpsUrls(variables).findAny().isPresent();
     }
 
     /** Returns the names of the variables that are set, and that have no effect unless this port has the scheme https. */
-    List<String> tlsSettings(Map<String, String> variables) {
+    public List<String> tlsSettings(Map<String, String> variables) {
         Stream<String> common = Stream.of("CERT_FILE", "KEY_FILE", "TRUSTED_CA_FILE", "CLIENT_CERT_AUTH", "AUTO_TLS")
                 .map(name -> prefix + name);
         Stream<String> own = this == CLIENT

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>{@code ETCD_INITIAL_CLUSTER} and its state and token are never reported, because choosing them is the purpose of the tool.
  */
 @NullMarked
-final class EtcdVariables {
+public final class EtcdVariables {
     private final Map<String, String> variables;
     private final List<Finding> findings = new ArrayList<>();
 
@@ -24,7 +24,7 @@ final class EtcdVariables {
     }
 
     /** Returns one finding for each conflict. */
-    static List<Finding> conflicts(ClusterView view) {
+    public static List<Finding> conflicts(ClusterView view) {
         EtcdVariables given = new EtcdVariables(view.options().variables());
         if (!given.value("ETCD_CONFIG_FILE").isEmpty()) {
             // etcd then ignores the user's other variables too.

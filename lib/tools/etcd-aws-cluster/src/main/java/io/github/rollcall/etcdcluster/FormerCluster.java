@@ -12,13 +12,13 @@ import org.jspecify.annotations.NullMarked;
 
 /** Looks outside the group for what remains of a cluster that has backups, such as detached members. Not thread-safe. */
 @NullMarked
-final class FormerCluster implements OriginChooser.Surroundings {
+public final class FormerCluster implements OriginChooser.Surroundings {
     private final ClusterObserver observer;
 
     /** Members whose instances are gone and that did not respond. Probing them again would only wait for a timeout. */
     private final Set<EtcdMember> dead = new HashSet<>();
 
-    FormerCluster(ClusterObserver observer) {
+    public FormerCluster(ClusterObserver observer) {
         this.observer = observer;
     }
 

@@ -10,28 +10,28 @@ import java.util.List;
  * @param addresses all private addresses; first the one where members are reached, the primary interface's, IPv4 where it has one
  * @param weight how much of the desired capacity it makes up; 1 without weights
  */
-record GroupInstance(String id, String lifecycle, String state, List<String> addresses, int weight) {
+public record GroupInstance(String id, String lifecycle, String state, List<String> addresses, int weight) {
 
     /** Where a member on it is reached, or null. */
-    String address() {
+    public String address() {
         return addresses.isEmpty() ? null : addresses.get(0);
     }
 
     /** Whether EC2 reports that it is gone for good: terminated or on the way there, which cannot be undone. */
-    boolean isGone() {
+    public boolean isGone() {
         return "shutting-down".equals(state) || "terminated".equals(state);
     }
 
     /** Whether the group counts it towards its desired capacity, as starting or in service. */
-    boolean counts() {
+    public boolean counts() {
         return lifecycle != null && (lifecycle.startsWith("Pending") || lifecycle.equals("InService"));
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return state != null && !isGone() && !state.equals("stopped");
     }
 
-    String words() {
+    public String words() {
         return lifecycle == null ? state : lifecycle + "/" + state;
     }
 }

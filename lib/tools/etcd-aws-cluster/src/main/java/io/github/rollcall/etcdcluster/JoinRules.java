@@ -20,8 +20,8 @@ import org.jspecify.annotations.NullMarked;
  * because it has forgotten the writes that it acknowledged. It is removed and added as a new member.
  */
 @NullMarked
-final class JoinRules {
-    static final String LOST_QUORUM_ADVICE =
+public final class JoinRules {
+    public static final String LOST_QUORUM_ADVICE =
             "Do not terminate the remaining members. If the missing members are permanently gone, follow "
                     + Runbooks.LOST_QUORUM;
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
  * have been paused while a dead member's disk was attached to another instance. Thread-safe.
  */
 @NullMarked
-final class MemberChanges {
+public final class MemberChanges {
     /** etcd itself gives up on a change after about seven seconds. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     /** Two additions that etcd commits together are both visible after this time. */
@@ -35,7 +35,7 @@ final class MemberChanges {
     private final EtcdOptions etcd;
     private final Shutdown shutdown;
 
-    MemberChanges(EtcdOptions etcd, Shutdown shutdown) {
+    public MemberChanges(EtcdOptions etcd, Shutdown shutdown) {
         this.etcd = etcd;
         this.shutdown = shutdown;
     }
@@ -92,7 +92,7 @@ final class MemberChanges {
         change(serving(view, probe -> !probe.isOf(member)), promotion, cluster -> cluster.promote(member.id()));
     }
 
-    void eject(ClusterView view, Decision.Eject ejection) {
+    public void eject(ClusterView view, Decision.Eject ejection) {
         remove(view, ejection);
     }
 
@@ -101,7 +101,7 @@ final class MemberChanges {
     }
 
     /** Removes this node's member. A leader hands over first, so that the cluster does not pause for an election. */
-    void leave(ClusterView view, Decision.Leave leave) {
+    public void leave(ClusterView view, Decision.Leave leave) {
         EtcdMember me = leave.member();
         Optional<ProbeResult> leader = view.found(Kind.SERVING).stream()
                 .filter(probe -> probe.isOf(me) && probe.status().leader() == me.id())

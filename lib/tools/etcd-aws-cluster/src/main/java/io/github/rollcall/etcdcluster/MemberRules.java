@@ -16,14 +16,14 @@ import org.jspecify.annotations.NullMarked;
 
 /** The rules for tasks on a running cluster: leaving, promotion, finding its endpoints, and removing dead members. Pure. */
 @NullMarked
-final class MemberRules {
+public final class MemberRules {
     private MemberRules() {}
 
-    static Decision client(ClusterView view) {
+    public static Decision client(ClusterView view) {
         return withQuorum(view, cluster -> new Done("the cluster has a quorum"));
     }
 
-    static Decision leave(ClusterView view) {
+    public static Decision leave(ClusterView view) {
         return withQuorum(view, cluster -> {
             EtcdMember me = view.ownMember(cluster);
             if (me == null) {
@@ -36,7 +36,7 @@ final class MemberRules {
     }
 
     /** Like {@link #leave}, but waits if this node is a voting member of a quorum. */
-    static Decision leaveUnlessServing(ClusterView view) {
+    public static Decision leaveUnlessServing(ClusterView view) {
         Decision decision = leave(view);
         if (decision instanceof Decision.Leave leave
                 && view.found(ProbeResult.Kind.SERVING).stream().anyMatch(probe -> probe.isOf(leave.member()))) {
@@ -46,7 +46,7 @@ final class MemberRules {
     }
 
     /** Promotes a learner only if its vote will be available. etcd itself checks that the learner is in sync. */
-    static Decision promote(ClusterView view) {
+    public static Decision promote(ClusterView view) {
         return withQuorum(view, cluster -> {
             EtcdMember me = view.ownMember(cluster);
             if (me == null) {
@@ -67,7 +67,7 @@ final class MemberRules {
     }
 
     /** Returns the removal of one member whose instance is gone, if the remaining members keep a quorum. */
-    static Optional<Decision.Eject> eject(ClusterView view, EtcdMembership cluster) {
+    public static Optional<Decision.Eject> eject(ClusterView view, EtcdMembership cluster) {
         return goneMembers(view, cluster).stream()
                 .filter(member -> view.canSpare(cluster, member))
                 .findFirst()
@@ -84,7 +84,7 @@ final class MemberRules {
     }
 
     /** Returns true if this node needs other members for a quorum, and the instances of all other members are gone. */
-    static boolean isSoleSurvivor(ClusterView view, EtcdMembership cluster) {
+    public static boolean isSoleSurvivor(ClusterView view, EtcdMembership cluster) {
         List<EtcdMember> gone = goneMembers(view, cluster);
         return gone.stream().anyMatch(member -> !member.learner())
                 && cluster.members().stream().allMatch(member -> view.isOurs(member) || gone.contains(member));

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Determines the {@link Origin} of a new cluster from {@code --restore} and the backup store. Not thread-safe. */
 @NullMarked
-final class OriginChooser {
+public final class OriginChooser {
     /** How long a listing is reused while the founders wait for each other. */
     private static final Duration FRESH = Duration.ofSeconds(4);
 
@@ -37,7 +37,7 @@ final class OriginChooser {
             new Decision.WaitForBoot("the backups have not been listed yet", "run the command again"));
 
     /** What exists outside this node's group. */
-    interface Surroundings {
+    public interface Surroundings {
         Requester requester();
 
         /** Returns a phrase that names one of the recorded members if it may still be serving the cluster. */
@@ -61,7 +61,7 @@ final class OriginChooser {
      * @param store null without {@code --backup-url}
      * @param bump returns 0 if this node cannot raise the revision, and throws if it cannot restore the backup at all
      */
-    OriginChooser(
+    public OriginChooser(
             @Nullable BackupStore store,
             RestoreChoice choice,
             ToLongFunction<Backup> bump,
@@ -77,17 +77,17 @@ final class OriginChooser {
     }
 
     /** Returns the last result without reading the store. */
-    Origin current() {
+    public Origin current() {
         return current;
     }
 
     /** Returns the origin, and reads the store if the last listing is more than a few seconds old. */
-    Origin recent(ClusterView view) {
+    public Origin recent(ClusterView view) {
         return nanoTime.getAsLong() - validUntil < 0 ? current : fresh(view);
     }
 
     /** Reads the store and returns the origin. A failure blocks the founding; it never counts as an empty store. */
-    Origin fresh(ClusterView view) {
+    public Origin fresh(ClusterView view) {
         if (reader != null) {
             try {
                 listed = reader.read();
@@ -108,7 +108,7 @@ final class OriginChooser {
      *
      * @param revision the revision at which the cluster starts
      */
-    void recordRestore(ClusterView view, Decision.Restore restore, long revision) {
+    public void recordRestore(ClusterView view, Decision.Restore restore, long revision) {
         Origin.FromBackup origin = restore.origin();
         EtcdMembership founders = RestorePlans.founders(restore.initialCluster(), view.foundingToken());
         if (reader == null || listed.ofCluster(founders.clusterId()).isPresent()) {

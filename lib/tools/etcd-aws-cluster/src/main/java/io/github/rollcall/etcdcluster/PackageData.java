@@ -15,11 +15,11 @@ import org.jspecify.annotations.NullMarked;
  * package starts etcd at its installation, so that folder often has a member that never had a key.
  */
 @NullMarked
-final class PackageData {
+public final class PackageData {
     private PackageData() {}
 
     /** Throws a configuration error unless that folder is known never to have had a key. */
-    static void requireUnused(Path dataDir) {
+    public static void requireUnused(Path dataDir) {
         Path folder = dataDir.resolve("default");
         Path database = folder.resolve(DataDirectory.DATABASE);
         try {

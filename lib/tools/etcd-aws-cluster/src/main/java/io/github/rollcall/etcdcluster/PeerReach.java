@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
  * two, that costs the quorum.
  */
 @NullMarked
-final class PeerReach {
+public final class PeerReach {
     private PeerReach() {}
 
     /** Returns the decision if this node and the voters that it reaches would form a quorum, and a wait otherwise. */
@@ -43,7 +43,7 @@ final class PeerReach {
                 ExitCode.UNAVAILABLE);
     }
 
-    static List<EtcdMember> otherVoters(ClusterView view, EtcdMembership cluster) {
+    public static List<EtcdMember> otherVoters(ClusterView view, EtcdMembership cluster) {
         return cluster.members().stream()
                 .filter(m -> !m.learner() && !view.isOurs(m))
                 .toList();

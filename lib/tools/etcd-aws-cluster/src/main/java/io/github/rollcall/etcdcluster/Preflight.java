@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
  * warning if {@code etcd --version} prints no version within 5 seconds.
  */
 @NullMarked
-final class Preflight {
+public final class Preflight {
     private static final String QUOTA = "ETCD_QUOTA_BACKEND_BYTES";
     private static final long DEFAULT_QUOTA = 2L << 30;
     private static final String RAISE_QUOTA =
@@ -45,7 +45,7 @@ final class Preflight {
      *
      * @param databaseSize returns the size in bytes of the database of the member at a client URL
      */
-    Preflight(
+    public Preflight(
             InstalledEtcd installed,
             Map<String, String> variables,
             ToLongFunction<String> databaseSize,
@@ -57,7 +57,7 @@ final class Preflight {
     }
 
     /** Throws a configuration error if this node's etcd must not be started as the verdict says. */
-    void check(ClusterView view, Verdict verdict) {
+    public void check(ClusterView view, Verdict verdict) {
         switch (verdict) {
             case NEW, RESTORE -> checkSupported();
             case RESTART -> checkNoVersionIsSkipped(view);
@@ -72,7 +72,7 @@ final class Preflight {
     }
 
     /** Logs the warnings of a start. {@code --check} has a row for each of them. */
-    void warn(ClusterView view, Verdict verdict) {
+    public void warn(ClusterView view, Verdict verdict) {
         EtcdVariables.conflicts(view).forEach(log::warn);
         if (STARTS_WITHOUT_RESTORE.contains(verdict)) {
             earlyUpgrade(view).ifPresent(log::warn);
@@ -83,7 +83,7 @@ final class Preflight {
     }
 
     /** Returns a warning if this node's etcd has the next minor version, and a member lacks the patch release for that upgrade. */
-    Optional<Finding> earlyUpgrade(ClusterView view) {
+    public Optional<Finding> earlyUpgrade(ClusterView view) {
         return oldestMember(view).flatMap(oldest -> oldest.missingPatch().flatMap(patch -> installedVersion()
                 .filter(version -> version.series().equals(oldest.nextSeries()))
                 .map(version -> Finding.warning(
@@ -177,7 +177,7 @@ final class Preflight {
      * Refuses if this node's quota is below the size of the data that it will hold. Such a member raises the NOSPACE alarm, which
      * makes the whole cluster read-only.
      */
-    void checkQuota(long size, String data) {
+    public void checkQuota(long size, String data) {
         long quota = quota();
         if (quota > 0 && quota < size) {
             throw refusal(QUOTA + " is " + quota + ", but " + data + " has " + size + " bytes; this member would make"

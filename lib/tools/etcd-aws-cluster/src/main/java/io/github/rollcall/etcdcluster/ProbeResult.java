@@ -14,9 +14,9 @@ import java.util.function.Predicate;
  * @param who the instance, or else the URL, for people
  * @param peerUrl empty where only clients' URLs are known
  */
-record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Port peer) {
+public record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Port peer) {
 
-    enum PortState {
+    public enum PortState {
         OPEN,
         /** Refuses it: the host is up, and nothing listens. */
         REFUSED,
@@ -33,22 +33,27 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
      * @param problem what came in place of an answer that can be understood
      * @param servesWithoutStatus whether the member has denied its status, but has confirmed a read before it listed the members
      */
-    record Port(
+    public record Port(
             PortState state,
             EtcdStatus status,
             EtcdMembership list,
             BootstrapOffer offer,
             RollcallException problem,
             boolean servesWithoutStatus) {
-        Port(PortState state, EtcdStatus status, EtcdMembership list, BootstrapOffer offer, RollcallException problem) {
+        public Port(
+                PortState state,
+                EtcdStatus status,
+                EtcdMembership list,
+                BootstrapOffer offer,
+                RollcallException problem) {
             this(state, status, list, offer, problem, false);
         }
 
-        static Port unanswered(PortState state) {
+        public static Port unanswered(PortState state) {
             return new Port(state, null, null, null, null);
         }
 
-        static Port notUnderstood(RollcallException problem) {
+        public static Port notUnderstood(RollcallException problem) {
             return new Port(PortState.OPEN, null, null, null, problem);
         }
 
@@ -57,7 +62,7 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
         }
 
         /** Why no member of the cluster was found there. */
-        String words() {
+        public String words() {
             if (problem != null) {
                 return problem.getMessage();
             }
@@ -69,7 +74,7 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
         }
     }
 
-    enum Kind {
+    public enum Kind {
         /** A voting member of a cluster that has a quorum. */
         SERVING,
         /** A learner of a cluster that has a quorum. */
@@ -98,7 +103,7 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
     }
 
     /** Classifies the result. The predicate recognizes the member list of a new cluster that has never had a quorum. */
-    Kind kind(Predicate<EtcdMembership> isFounding) {
+    public Kind kind(Predicate<EtcdMembership> isFounding) {
         EtcdStatus status = status();
         if (client.servesWithoutStatus) {
             return Kind.SERVING;
@@ -121,35 +126,35 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
         return client.state == PortState.SILENT || peer.state == PortState.SILENT ? Kind.SILENT : Kind.NOT_LISTENING;
     }
 
-    EtcdStatus status() {
+    public EtcdStatus status() {
         return client.status;
     }
 
-    boolean isOf(EtcdMember m) {
+    public boolean isOf(EtcdMember m) {
         return status() != null && status().memberId() == m.id();
     }
 
     /** The members as its client port lists them, or else its peer port, or null. */
-    EtcdMembership list() {
+    public EtcdMembership list() {
         return client.list != null ? client.list : peer.list;
     }
 
-    BootstrapOffer offer() {
+    public BootstrapOffer offer() {
         return peer.offer;
     }
 
     /** What came in place of an answer that can be understood, or null. */
-    RollcallException problem() {
+    public RollcallException problem() {
         return client.problem != null ? client.problem : status() == null ? peer.problem : null;
     }
 
     /** Whether anything is there, other than etcd-aws-cluster in place of an etcd. */
-    boolean isThere() {
+    public boolean isThere() {
         return client.state == PortState.OPEN || peer.state == PortState.OPEN && peer.offer == null;
     }
 
     /** The cluster that it belongs to, as an unsigned number; 0 where it reports none. */
-    long clusterId() {
+    public long clusterId() {
         return status() != null ? status().clusterId() : list() != null ? list().clusterId() : 0;
     }
 }

@@ -43,7 +43,7 @@ import java.util.function.Function;
  * GET /members}), as a member does that starts: by the scheme of the URL, with this node's certificates. etcd answers the latter from
  * the start, also as long as there is no quorum and the client port is silent.
  */
-class Prober implements AutoCloseable {
+public class Prober implements AutoCloseable {
     /** Of a peer port, in bytes; a hundred members at most. */
     private static final int LARGEST_ANSWER = 256 * 1024;
 
@@ -55,10 +55,10 @@ class Prober implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("probe"));
 
     /** Where an etcd may be: the first three of a {@link ProbeResult}. */
-    record Place(String who, String clientUrl, String peerUrl) {}
+    public record Place(String who, String clientUrl, String peerUrl) {}
 
     /** What the caller must learn from a client port. */
-    enum Need {
+    public enum Need {
         /** The member's status, on which every change of a cluster depends. etcd 3.5.30 reports it only to the root role. */
         STATUS,
         /** Only the members of a cluster that has a quorum. etcd reports them to every user. */
@@ -71,7 +71,7 @@ class Prober implements AutoCloseable {
      * @param tls the TLS settings for peer ports
      * @param timeout the limit for connecting, and for each part of a response
      */
-    Prober(EtcdOptions etcd, PeerTls tls, Duration timeout, Need need) {
+    public Prober(EtcdOptions etcd, PeerTls tls, Duration timeout, Need need) {
         this.need = need;
         this.etcd = etcd;
         this.tls = tls;
@@ -79,7 +79,7 @@ class Prober implements AutoCloseable {
     }
 
     /** One result a place. @param ownOffer the peer URL where this process publishes its offer, which is not asked; or null */
-    List<ProbeResult> probe(List<Place> places, String ownOffer) {
+    public List<ProbeResult> probe(List<Place> places, String ownOffer) {
         List<CompletableFuture<ProbeResult>> found = places.stream()
                 .map(place -> port(place.clientUrl(), this::askClient)
                         .thenCombine(
@@ -111,7 +111,7 @@ class Prober implements AutoCloseable {
     }
 
     /** Closes the connections to client ports. The next probe opens new ones. */
-    void disconnect() {
+    public void disconnect() {
         connections.keySet().stream()
                 .map(connections::remove)
                 .filter(Objects::nonNull)
@@ -119,7 +119,7 @@ class Prober implements AutoCloseable {
     }
 
     /** Returns the size in bytes of the database of the member at a client URL. */
-    long databaseSize(String clientUrl) {
+    public long databaseSize(String clientUrl) {
         return connection(URI.create(clientUrl)).cluster().databaseSize();
     }
 
@@ -165,7 +165,7 @@ class Prober implements AutoCloseable {
     }
 
     /** A linearizable read goes through a quorum; what the member lists afterwards is what the cluster agreed on. */
-    static boolean canRead(EtcdConnection member) {
+    public static boolean canRead(EtcdConnection member) {
         try {
             member.get("\0");
             return true;

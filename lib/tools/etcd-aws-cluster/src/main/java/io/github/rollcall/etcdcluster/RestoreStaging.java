@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * committed} and completes the second rename. An attempt without that file is deleted.
  */
 @NullMarked
-final class RestoreStaging implements AutoCloseable {
-    static final String FOLDER = "rollcall-restore";
+public final class RestoreStaging implements AutoCloseable {
+    public static final String FOLDER = "rollcall-restore";
 
     private static final String LOCK = "lock";
     private static final String COMMITTED = "committed";

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * nor a backup of the first restore.
  */
 @NullMarked
-final class Restorer implements AutoCloseable {
+public final class Restorer implements AutoCloseable {
     /** Restored data that is ready to be moved into place. The token identifies the backup and the bump. */
     private record Staged(String token, String initialCluster, RestoreStaging area, DatabaseSummary data) {}
 
@@ -68,7 +68,7 @@ final class Restorer implements AutoCloseable {
      *
      * @param store null without {@code --backup-url}; only {@link #recover()} is used then
      */
-    Restorer(
+    public Restorer(
             @Nullable BackupStore store,
             ClusterOptions options,
             InstalledEtcd installed,
@@ -82,7 +82,7 @@ final class Restorer implements AutoCloseable {
     }
 
     /** Completes or discards a restore that an earlier process left behind. */
-    void recover() {
+    public void recover() {
         if (staged.isEmpty()) {
             try {
                 RestoreStaging.recover(options.dataDir(), options.walDir());
@@ -93,7 +93,7 @@ final class Restorer implements AutoCloseable {
     }
 
     /** Returns the smallest revision bump that this node would apply. Throws a configuration error if it cannot restore the backup. */
-    long bumpFor(Backup backup) {
+    public long bumpFor(Backup backup) {
         command().checkCanRestore(backup);
         preflight.checkQuota(backup.size(), "backup " + backup.key());
         return command().bump();
@@ -106,14 +106,14 @@ final class Restorer implements AutoCloseable {
         return command;
     }
 
-    boolean isStaged(ClusterView view, Decision.Restore restore) {
+    public boolean isStaged(ClusterView view, Decision.Restore restore) {
         return staged.filter(ready -> ready.token().equals(view.foundingToken())
                         && ready.initialCluster().equals(restore.initialCluster()))
                 .isPresent();
     }
 
     /** Downloads, verifies and restores the backup. etcd cannot see the result before {@link #commit}. */
-    void stage(ClusterView view, Decision.Restore restore) {
+    public void stage(ClusterView view, Decision.Restore restore) {
         close();
         Backup backup = restore.origin().backup();
         EtcdPaths.refuseAny(EtcdPaths.dataProblems(options.dataDir(), options.walDir(), view.data()));
@@ -189,12 +189,12 @@ final class Restorer implements AutoCloseable {
     }
 
     /** Returns the revision at which the staged data starts. */
-    long revision(Decision.Restore restore) {
+    public long revision(Decision.Restore restore) {
         return staged.orElseThrow().data().revision() + restore.origin().bump();
     }
 
     /** Moves the staged data into place. From then on this node is a member with data. */
-    void commit(ClusterView view, Decision.Restore restore) {
+    public void commit(ClusterView view, Decision.Restore restore) {
         Backup backup = restore.origin().backup();
         DatabaseSummary data = staged.orElseThrow().data();
         try {
@@ -222,7 +222,7 @@ final class Restorer implements AutoCloseable {
     }
 
     /** Returns the time that successful calls of {@link #stage} have taken. */
-    Duration elapsed() {
+    public Duration elapsed() {
         return elapsed;
     }
 

@@ -12,37 +12,37 @@ import java.util.Set;
  *
  * @param asked the instance ids and addresses that EC2 was asked about: what it does not know of these does not exist
  */
-record ScalingGroup(String name, int desired, List<GroupInstance> instances, Set<String> asked) {
+public record ScalingGroup(String name, int desired, List<GroupInstance> instances, Set<String> asked) {
     /** Sorts the instances, for the same order everywhere. */
-    ScalingGroup {
+    public ScalingGroup {
         instances = instances.stream()
                 .sorted(Comparator.comparing(GroupInstance::id))
                 .toList();
     }
 
-    GroupInstance byId(String id) {
+    public GroupInstance byId(String id) {
         return instances.stream().filter(n -> n.id().equals(id)).findFirst().orElse(null);
     }
 
     /** The instance that has the address now, or null. @param address as {@link EtcdUrls#address} gives it, which is EC2's way */
-    GroupInstance byAddress(String address) {
+    public GroupInstance byAddress(String address) {
         return instances.stream()
                 .filter(n -> n.state() != null && !n.isGone() && n.addresses().contains(address))
                 .findFirst()
                 .orElse(null);
     }
 
-    List<GroupInstance> counted() {
+    public List<GroupInstance> counted() {
         return instances.stream().filter(GroupInstance::counts).toList();
     }
 
     /** The first members of a new cluster: the same on every node. */
-    List<GroupInstance> firstMembers(int most) {
+    public List<GroupInstance> firstMembers(int most) {
         return counted().stream().limit(most).toList();
     }
 
     /** Why the first members of a new cluster cannot be named yet, in words, or null where they can. */
-    String whyIncomplete() {
+    public String whyIncomplete() {
         List<GroupInstance> counted = counted();
         int size = counted.stream().mapToInt(GroupInstance::weight).sum();
         boolean weighted = counted.stream().anyMatch(n -> n.weight() != 1);
@@ -61,7 +61,7 @@ record ScalingGroup(String name, int desired, List<GroupInstance> instances, Set
      * that has not started has no name yet, and is gone when its URL is made as the group's are, no instance has the address,
      * and none is still without a state or an address. Any other member may be anywhere, and is never taken for gone.
      */
-    boolean isGone(EtcdMember member, EtcdUrls urls) {
+    public boolean isGone(EtcdMember member, EtcdUrls urls) {
         if (isInstanceId(member.name())) {
             GroupInstance node = byId(member.name());
             return node == null ? asked.contains(member.name()) : node.isGone();
@@ -76,7 +76,7 @@ record ScalingGroup(String name, int desired, List<GroupInstance> instances, Set
                 && instances.stream().allMatch(n -> n.isGone() || n.state() != null && n.address() != null);
     }
 
-    static boolean isInstanceId(String name) {
+    public static boolean isInstanceId(String name) {
         return AutoScalingReader.isInstanceId(name);
     }
 }

@@ -74,17 +74,17 @@ public final class ScalingGroupReader {
     }
 
     /** The group's name, or empty as long as it is not known. */
-    String name() {
+    public String name() {
         return name == null ? "" : name;
     }
 
     /** Has the next {@link #read} ask AWS, however fresh the last answer is. */
-    void refresh() {
+    public void refresh() {
         last = null;
     }
 
     /** The group as it is, or was some seconds ago. @throws RollcallException as AWS's errors come; when there is no group, or not yet */
-    ScalingGroup read() {
+    public ScalingGroup read() {
         if (last != null && nanoTime.getAsLong() - lastAt < FRESH.toNanos()) {
             return last;
         }
@@ -154,7 +154,7 @@ public final class ScalingGroupReader {
     }
 
     /** Returns the group as a requester of a backup. Its region and account are known once it has been read. */
-    Requester requester() {
+    public Requester requester() {
         return Requester.of(GroupId.of(name(), arn), scaling.within(GroupFinder.TIMEOUT));
     }
 
@@ -170,7 +170,7 @@ public final class ScalingGroupReader {
     }
 
     /** The group, with what EC2 knows of members that are none of its instances. */
-    ScalingGroup withMembersElsewhere(ScalingGroup group, List<EtcdMember> members, EtcdUrls urls) {
+    public ScalingGroup withMembersElsewhere(ScalingGroup group, List<EtcdMember> members, EtcdUrls urls) {
         Set<String> unknown = new HashSet<>();
         for (EtcdMember m : members) {
             String peerUrl = m.peerUrls().get(0);

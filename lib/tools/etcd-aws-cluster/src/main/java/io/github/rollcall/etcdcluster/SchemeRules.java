@@ -25,13 +25,13 @@ import org.jspecify.annotations.NullMarked;
  * </ol>
  */
 @NullMarked
-final class SchemeRules {
+public final class SchemeRules {
     private final ClusterOptions options;
     private final DataDirectory data;
     private final List<EtcdMember> members;
 
     /** Uses the member lists on this node's disk and in the responses. A node with data ignores the lists of other clusters. */
-    SchemeRules(ClusterOptions options, DataDirectory data, List<ProbeResult> probes) {
+    public SchemeRules(ClusterOptions options, DataDirectory data, List<ProbeResult> probes) {
         this.options = options;
         this.data = data;
         Stream<EtcdMembership> responses = probes.stream()
@@ -43,7 +43,7 @@ final class SchemeRules {
                 .toList();
     }
 
-    EtcdUrls urls() {
+    public EtcdUrls urls() {
         return options.urls(scheme(EtcdPort.CLIENT), scheme(EtcdPort.PEER));
     }
 

@@ -16,10 +16,10 @@ import org.jspecify.annotations.NullMarked;
  * BootstrapRules} otherwise.
  */
 @NullMarked
-final class StartRules {
+public final class StartRules {
     private StartRules() {}
 
-    static Decision decide(ClusterView view) {
+    public static Decision decide(ClusterView view) {
         if (view.data().isInitialised()) {
             return ForcedStartRules.refusal(view).orElseGet(() -> new RestartRules(view).decide());
         }
@@ -28,7 +28,7 @@ final class StartRules {
         return misplacedData(view).orElseGet(() -> withoutData(view));
     }
 
-    static void checkToken(ClusterView view) {
+    public static void checkToken(ClusterView view) {
         EtcdEnvironment.checkPrintable("ETCD_INITIAL_CLUSTER_TOKEN=" + view.token());
     }
 

@@ -38,7 +38,7 @@ import org.jspecify.annotations.NullMarked;
  * @param logFolder the folder for the logs of failed replicas
  */
 @NullMarked
-record ComposeHost(
+public record ComposeHost(
         DockerContainers docker,
         ComposeCommand compose,
         String project,
@@ -47,7 +47,7 @@ record ComposeHost(
         Path logFolder)
         implements ServiceHost {
     /** Docker delays the requests for a container while it starts or stops that container. */
-    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+    public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private static final int DEFAULT_GRACE_SECONDS = 10;
     private static final int LOG_LINES = 10_000;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Presents the containers of etcd-presence on the status page and as metrics. Thread-safe. */
 @NullMarked
-record ContainerReport(KeyWriter publisher, ContainerWatcher watcher, Lifecycle lifecycle, Discovery discovery) {
-    Status status(@Nullable String outage, List<String> warnings) {
+public record ContainerReport(KeyWriter publisher, ContainerWatcher watcher, Lifecycle lifecycle, Discovery discovery) {
+    public Status status(@Nullable String outage, List<String> warnings) {
         List<ContainerView> containers = publisher.views();
         List<Status.Notice> notices = new ArrayList<>(lifecycle.notices());
         if (outage != null) {
@@ -37,7 +37,7 @@ record ContainerReport(KeyWriter publisher, ContainerWatcher watcher, Lifecycle 
                 "", notices, containers.stream().map(ContainerView::subject).toList(), publisher.changes());
     }
 
-    List<Status.Fact> summary(Status status) {
+    public List<Status.Fact> summary(Status status) {
         Status.Fact containers = new Status.Fact(
                 "Containers",
                 publisher.publishedNames().size() + " of " + status.subjects().size() + " published");
@@ -45,7 +45,7 @@ record ContainerReport(KeyWriter publisher, ContainerWatcher watcher, Lifecycle 
         return lastSeen == null ? List.of(containers) : List.of(containers, Status.Fact.of("Last sync", lastSeen));
     }
 
-    void addTo(Metrics metrics) {
+    public void addTo(Metrics metrics) {
         Metrics.Each<ContainerView> each = new Metrics.Each<>("container", publisher::views, ContainerView::name);
         metrics.gauge(
                 "rollcall_container_published",

@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  * Follows the selected containers: lists all that run when it has connected, after each event of Docker's and after each interval,
  * and connects again whatever happens to Docker. One thread runs it; what it shows of itself is thread-safe.
  */
-final class ContainerWatcher {
+public final class ContainerWatcher {
     /** Docker tells of an event before its list has it, which unmounting may delay: it is listed again, ever more rarely. */
     private static final Duration LISTED_AGAIN_AFTER = Duration.ofMillis(20);
 
@@ -75,7 +75,7 @@ final class ContainerWatcher {
      *
      * @param listed is called when Docker has just returned a list, before the listener; it may send further requests to Docker
      */
-    ContainerWatcher(
+    public ContainerWatcher(
             DockerContainers docker,
             PresenceOptions options,
             Predicate<ListedContainer> needsDetails,
@@ -97,7 +97,7 @@ final class ContainerWatcher {
      * @param listener receives the selected containers that are running, on one thread at a time
      * @throws RollcallException if Docker refuses the first request, or is misconfigured
      */
-    void run(Consumer<Collection<RunningContainer>> listener) {
+    public void run(Consumer<Collection<RunningContainer>> listener) {
         ReportedContainers reported = new ReportedContainers(options, listener);
         while (!shutdown.isRequested()) {
             try {
@@ -225,7 +225,7 @@ final class ContainerWatcher {
     // --- what is seen of it
 
     /** Why it cannot be relied on at the moment that all is seen, or null. */
-    String whyNotReady() {
+    public String whyNotReady() {
         RollcallException problem = outage.current();
         if (problem != null) {
             return problem.getMessage();
@@ -234,7 +234,7 @@ final class ContainerWatcher {
     }
 
     /** When Docker was last asked for all containers and answered; null before. */
-    Instant lastSeen() {
+    public Instant lastSeen() {
         return lastSeen;
     }
 }

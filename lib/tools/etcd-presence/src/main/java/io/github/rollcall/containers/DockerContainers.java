@@ -101,12 +101,12 @@ public final class DockerContainers {
     }
 
     /** Lists the same containers as {@link #list}, with their labels and networks. */
-    List<ListedContainer> containers(List<String> labels, List<String> names) {
+    public List<ListedContainer> containers(List<String> labels, List<String> names) {
         return containers(labels, names, "");
     }
 
     /** Returns the IDs of the containers with these labels, including stopped containers. At least one label is required. */
-    List<String> allIds(List<String> labels) {
+    public List<String> allIds(List<String> labels) {
         return containers(labels, List.of(), "&all=1").stream()
                 .map(container -> container.published().id())
                 .toList();
@@ -154,7 +154,7 @@ public final class DockerContainers {
     }
 
     /** Lists Docker's networks. */
-    List<DockerNetwork> networks() {
+    public List<DockerNetwork> networks() {
         return get("its networks", "/networks", Collections.min(List.of(timeout, INSPECT_TIMEOUT)), json -> {
             JsonNode listed = json.readValueAsTree();
             if (listed == null || !listed.isArray()) {
@@ -167,7 +167,7 @@ public final class DockerContainers {
     }
 
     /** Returns no networks if the request fails. The daemon also works without this list, which a proxy may deny. */
-    List<DockerNetwork> networksIfAllowed() {
+    public List<DockerNetwork> networksIfAllowed() {
         try {
             return networks();
         } catch (RollcallException e) {
@@ -177,22 +177,22 @@ public final class DockerContainers {
     }
 
     /** Inspects a container. Returns nothing if the container no longer exists. */
-    Optional<ContainerDetails> inspect(String id) {
+    public Optional<ContainerDetails> inspect(String id) {
         return inspect(id, ContainerDetails::of);
     }
 
     /** Like {@link #inspect(String)}, for other parts of the response. */
-    <T> Optional<T> inspect(String id, Function<JsonNode, T> reader) {
+    public <T> Optional<T> inspect(String id, Function<JsonNode, T> reader) {
         return inspect(id, Collections.min(List.of(timeout, INSPECT_TIMEOUT)), reader);
     }
 
     /** Like {@link #inspect(String, Function)}, with another timeout. */
-    <T> Optional<T> inspect(String id, Duration limit, Function<JsonNode, T> reader) {
+    public <T> Optional<T> inspect(String id, Duration limit, Function<JsonNode, T> reader) {
         return find("the container's details", "/containers/" + URLEncoder.encode(id, UTF_8) + "/json", limit, reader);
     }
 
     /** Inspects an image. Returns nothing if the image is not on this host. */
-    Optional<JsonNode> image(String name) {
+    public Optional<JsonNode> image(String name) {
         String path = "/images/" + URLEncoder.encode(name, UTF_8).replace("%2F", "/") + "/json";
         return find("the image's details", path, timeout, Function.identity());
     }
@@ -209,7 +209,7 @@ public final class DockerContainers {
     }
 
     /** Runs a command for one container. It also succeeds if the container is gone, or already has the wanted state. */
-    void command(String what, Duration limit, Consumer<DockerClient> command) {
+    public void command(String what, Duration limit, Consumer<DockerClient> command) {
         try (DockerClient client = client(limit)) {
             await(what, CompletableFuture.runAsync(() -> command.accept(client), threads), limit);
         } catch (IOException e) {
@@ -223,7 +223,7 @@ public final class DockerContainers {
     }
 
     /** Stops a container unless it is stopped or gone. Docker chooses the grace period, which docker-java would set to 10 seconds. */
-    void stop(String what, String id, Duration limit) {
+    public void stop(String what, String id, Duration limit) {
         DockerHttpClient.Request request = DockerHttpClient.Request.builder()
                 .method(DockerHttpClient.Request.Method.POST)
                 .path("/containers/" + URLEncoder.encode(id, UTF_8) + "/stop")
@@ -247,7 +247,7 @@ public final class DockerContainers {
     }
 
     /** Returns Docker's address. */
-    URI uri() {
+    public URI uri() {
         return endpoint.uri();
     }
 
@@ -256,12 +256,12 @@ public final class DockerContainers {
      *
      * @param silence after which one that comes over the network ends: the other end may have vanished
      */
-    EventStream events(Duration silence) {
+    public EventStream events(Duration silence) {
         return events(silence, Optional.empty(), (stream, event) -> {});
     }
 
     /** Like {@link #events(Duration)}, with the further arguments of {@link EventStream}. */
-    EventStream events(
+    public EventStream events(
             Duration silence, Optional<Instant> after, BiConsumer<EventStream, EventStream.ContainerEvent> arrived) {
         EventStream stream = new EventStream(client(silence), after, arrived);
         try {

@@ -22,14 +22,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /** One stream of what Docker tells of containers, on a connection of its own, as {@link DockerContainers#events} promises it. Thread-safe. */
-final class EventStream implements ResultCallback<Event> {
+public final class EventStream implements ResultCallback<Event> {
     private static final String[] EVENTS =
             "start kill restart die stop pause unpause rename destroy health_status connect disconnect".split(" ");
 
     /** @param action Docker's word @param signal the number of what {@code kill} sent, or null, as of Podman */
-    record ContainerEvent(String id, String action, String signal, Optional<Instant> time) {
+    public record ContainerEvent(String id, String action, String signal, Optional<Instant> time) {
         /** INT, QUIT, TERM or RTMIN+3. By others, such as HUP and USR1, servers read their configuration or logs again. */
-        boolean isStopSignal() {
+        public boolean isStopSignal() {
             return action.equals("kill") && String.valueOf(signal).matches("2|3|15|37");
         }
     }
@@ -67,7 +67,7 @@ final class EventStream implements ResultCallback<Event> {
     }
 
     /** Waits for events; those that have come meanwhile. Once it {@link #hasEnded} it does not wait. */
-    List<ContainerEvent> poll(Duration atMost) {
+    public List<ContainerEvent> poll(Duration atMost) {
         List<ContainerEvent> polled = new ArrayList<>();
         Queues.drainUninterruptibly(queue, polled, 1, hasEnded ? 0 : atMost.toNanos(), TimeUnit.NANOSECONDS);
         queue.drainTo(polled);
@@ -76,12 +76,12 @@ final class EventStream implements ResultCallback<Event> {
     }
 
     /** Returns the events that have not been polled yet. */
-    List<ContainerEvent> queued() {
+    public List<ContainerEvent> queued() {
         return List.copyOf(queue);
     }
 
     /** Closes the stream, if the event has a time from which the next stream can continue. */
-    void suspendAfter(ContainerEvent event) {
+    public void suspendAfter(ContainerEvent event) {
         if (event.time().isPresent()) {
             suspendedAt = event.time();
             close();
@@ -89,11 +89,11 @@ final class EventStream implements ResultCallback<Event> {
     }
 
     /** Returns the time of the last event, if the stream was suspended. */
-    Optional<Instant> suspendedAt() {
+    public Optional<Instant> suspendedAt() {
         return suspendedAt;
     }
 
-    boolean hasEnded() {
+    public boolean hasEnded() {
         return hasEnded;
     }
 

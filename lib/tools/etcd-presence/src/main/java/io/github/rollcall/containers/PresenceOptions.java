@@ -16,7 +16,7 @@ public final class PresenceOptions extends OptionGroup {
             paramLabel = "NAME",
             split = ",",
             description = "Publish this container. May be repeated. The container need not exist yet.")
-    List<String> names = List.of();
+    public List<String> names = List.of();
 
     @Option(names = "--all", description = "Publish all containers.")
     private boolean all;
@@ -25,7 +25,7 @@ public final class PresenceOptions extends OptionGroup {
             names = "--label",
             paramLabel = "KEY[=VALUE]",
             description = "With --all, publish only containers that have this label. May be repeated; all must match.")
-    List<String> labels = List.of();
+    public List<String> labels = List.of();
 
     @Option(
             names = "--prefix",
@@ -49,7 +49,7 @@ public final class PresenceOptions extends OptionGroup {
     private String hostIp;
 
     @Option(names = "--ignore-health", description = "Publish containers regardless of their health checks.")
-    boolean ignoreHealth;
+    public boolean ignoreHealth;
 
     @Option(
             names = "--withdraw-on-stop-signal",
@@ -61,7 +61,7 @@ public final class PresenceOptions extends OptionGroup {
             paramLabel = "DURATION",
             defaultValue = "60s",
             description = "How long the keys stay after this tool or its host dies (default: ${DEFAULT-VALUE}).")
-    Duration ttl;
+    public Duration ttl;
 
     @Option(
             names = "--interval",
@@ -69,17 +69,17 @@ public final class PresenceOptions extends OptionGroup {
             defaultValue = "30s",
             description = "How often Docker and etcd are read again, in addition to Docker's events (default:"
                     + " ${DEFAULT-VALUE}).")
-    Duration interval;
+    public Duration interval;
 
     @Option(
             names = "--stop-timeout",
             paramLabel = "DURATION",
             defaultValue = "30s",
             description = "How long a failed deletion is retried when this tool stops (default: ${DEFAULT-VALUE}).")
-    Duration stopTimeout;
+    public Duration stopTimeout;
 
     /** @throws RollcallException usage, with a sentence that names the option, when one cannot be used */
-    void check() {
+    public void check() {
         check(all || !names.isEmpty(), "no containers are selected: specify --container NAME or --all");
         check(!all || names.isEmpty(), "--container and --all cannot be used together");
         check(all || labels.isEmpty(), "--label requires --all");
@@ -101,27 +101,27 @@ public final class PresenceOptions extends OptionGroup {
     }
 
     /** Returns true if the text is one or more non-empty segments between slashes, without spaces or control characters. */
-    static boolean isPath(String text) {
+    public static boolean isPath(String text) {
         return text.length() <= LONGEST_PATH
                 && !("/" + text + "/").contains("//")
                 && text.chars().allMatch(c -> c > ' ' && c != 0x7f);
     }
 
-    String root() {
+    public String root() {
         return root + (prefix == null ? "" : "/" + prefix);
     }
 
     /** What stands for every address of the host, or null for the host's address on Docker's bridge. */
-    String hostIp() {
+    public String hostIp() {
         return hostIp == null ? null : IpAddress.canonical(hostIp);
     }
 
     /** Whether one that Docker has found is meant: a name filter of Docker's is no exact match. */
-    boolean includes(PublishedPorts container) {
+    public boolean includes(PublishedPorts container) {
         return !container.name().isEmpty() && (names.isEmpty() || names.contains(container.name()));
     }
 
-    Map<String, String> variables() {
+    public Map<String, String> variables() {
         return environment();
     }
 }

@@ -58,7 +58,7 @@ public record PublishedPorts(String id, String name, String state, String health
      *
      * @throws IllegalStateException if the element does not describe a container
      */
-    static PublishedPorts of(JsonNode listed) {
+    public static PublishedPorts of(JsonNode listed) {
         if (listed.path("Id").asText("").isEmpty() || !listed.path("State").isTextual()) {
             throw new IllegalStateException("a list without containers");
         }
@@ -98,7 +98,7 @@ public record PublishedPorts(String id, String name, String state, String health
         return "";
     }
 
-    PublishedPorts as(String state, String health) {
+    public PublishedPorts as(String state, String health) {
         return new PublishedPorts(id, name, state, health, ports);
     }
 

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Builds Docker's description of a running replica, and reads it as the command does. The daemon has {@code --network lan}. */
-final class InspectedReplica {
-    static final String ID = "0123456789abcdef";
+public final class InspectedReplica {
+    public static final String ID = "0123456789abcdef";
 
     private final ObjectNode inspected = json(
             """
@@ -26,7 +26,7 @@ final class InspectedReplica {
             """
                     .formatted(ID));
 
-    static ObjectNode json(String text) {
+    public static ObjectNode json(String text) {
         try {
             return (ObjectNode) new ObjectMapper().readTree(text.replace('\'', '"'));
         } catch (JsonProcessingException e) {
@@ -34,34 +34,34 @@ final class InspectedReplica {
         }
     }
 
-    InspectedReplica created() {
+    public InspectedReplica created() {
         inspected.withObjectProperty("State").put("Status", "created");
         return this;
     }
 
-    InspectedReplica name(String name) {
+    public InspectedReplica name(String name) {
         inspected.put("Name", "/" + name);
         return this;
     }
 
-    InspectedReplica label(String name, String value) {
+    public InspectedReplica label(String name, String value) {
         inspected.withObject("/Config/Labels").put(name, value);
         return this;
     }
 
     /** Replaces the settings on the network lan with these fields of a JSON object. */
-    InspectedReplica onNetwork(String fields) {
+    public InspectedReplica onNetwork(String fields) {
         inspected.withObject("/NetworkSettings/Networks").set("lan", json("{" + fields + "}"));
         return this;
     }
 
-    InspectedReplica stopped() {
+    public InspectedReplica stopped() {
         inspected.withObjectProperty("State").put("Status", "exited");
         return this;
     }
 
     /** Publishes port 80 on a host port or a range. Null publishes nothing. */
-    InspectedReplica published(String hostPorts) {
+    public InspectedReplica published(String hostPorts) {
         if (hostPorts != null) {
             bind(inspected.withObject("/HostConfig/PortBindings"), hostPorts);
             bind(inspected.withObject("/NetworkSettings/Ports"), hostPorts.replaceFirst("-.*", ""));
@@ -74,14 +74,14 @@ final class InspectedReplica {
     }
 
     /** Takes the project's folder and its first file, with spaces between them. */
-    InspectedReplica project(String cell) {
+    public InspectedReplica project(String cell) {
         String[] paths = cell.split(" +", -1);
         return label("com.docker.compose.project.working_dir", paths[0])
                 .label("com.docker.compose.project.config_files", paths[1]);
     }
 
     /** Adds a mount in the form TYPE:SOURCE:PATH, with :ro if it is read-only. Null adds nothing. */
-    InspectedReplica mount(String cell) {
+    public InspectedReplica mount(String cell) {
         if (cell != null) {
             String[] parts = cell.split(":", -1);
             inspected
@@ -95,7 +95,7 @@ final class InspectedReplica {
         return this;
     }
 
-    Replica read() {
+    public Replica read() {
         return read(inspected);
     }
 

@@ -34,7 +34,7 @@ public record Backup(
             .thenComparing(Backup::key)
             .reversed();
 
-    static final int DIGEST_DIGITS = 16;
+    public static final int DIGEST_DIGITS = 16;
 
     /** Marks the name of a backup from a member that had no quorum. */
     private static final String NO_QUORUM = "_noquorum";
@@ -66,7 +66,7 @@ public record Backup(
     }
 
     /** Names the backup of a snapshot. The prefix is empty or ends with a slash. */
-    static Backup of(String prefix, Snapshot snapshot) {
+    public static Backup of(String prefix, Snapshot snapshot) {
         Snapshot.Origin origin = snapshot.origin();
         Instant time = origin.time().truncatedTo(ChronoUnit.MILLIS);
         String reported = origin.etcdVersion().replace('+', '-');
@@ -85,7 +85,7 @@ public record Backup(
     }
 
     /** Returns the backup with this key, or empty if the key is not the name of a backup directly below the prefix. */
-    static Optional<Backup> parse(String prefix, String key, long size) {
+    public static Optional<Backup> parse(String prefix, String key, long size) {
         Matcher name = NAME.matcher(key.startsWith(prefix) ? key.substring(prefix.length()) : "");
         if (!name.matches()) {
             return Optional.empty();

@@ -33,7 +33,7 @@ public final class Snapshot implements AutoCloseable {
      * @param memberId the member whose data this is
      * @param members the members of the cluster, or an empty list if they could not be read
      */
-    record Origin(
+    public record Origin(
             Instant time,
             long clusterId,
             long revision,
@@ -43,13 +43,13 @@ public final class Snapshot implements AutoCloseable {
             List<EtcdMember> members) {}
 
     /** States whether a quorum confirmed that the member was up to date. */
-    enum Quorum {
+    public enum Quorum {
         CONFIRMED,
         UNCONFIRMED
     }
 
     /** Writes the bytes of a snapshot. */
-    interface Source {
+    public interface Source {
         void writeTo(OutputStream out) throws IOException;
     }
 
@@ -66,7 +66,7 @@ public final class Snapshot implements AutoCloseable {
     }
 
     /** Receives a snapshot into a temporary file in the directory, and verifies it. */
-    static Snapshot receive(Origin origin, Path directory, Source source) throws IOException {
+    public static Snapshot receive(Origin origin, Path directory, Source source) throws IOException {
         FileChannel file = FileChannel.open(
                 Files.createTempFile(directory, "etcd-snapshot-", ".db"),
                 StandardOpenOption.READ,
@@ -94,12 +94,12 @@ public final class Snapshot implements AutoCloseable {
     }
 
     /** Returns the same content, marked as not confirmed by a quorum. Closing either snapshot closes both. */
-    Snapshot unconfirmed() {
+    public Snapshot unconfirmed() {
         return unconfirmedAt(origin.revision);
     }
 
     /** Returns the same content as {@link #unconfirmed} does, with another revision. */
-    Snapshot unconfirmedAt(long revision) {
+    public Snapshot unconfirmedAt(long revision) {
         Origin changed = new Origin(
                 origin.time,
                 origin.clusterId,
@@ -111,23 +111,23 @@ public final class Snapshot implements AutoCloseable {
         return new Snapshot(changed, content, digest, database);
     }
 
-    DatabaseSummary database() {
+    public DatabaseSummary database() {
         return database;
     }
 
-    Origin origin() {
+    public Origin origin() {
         return origin;
     }
 
-    FileRange content() {
+    public FileRange content() {
         return content;
     }
 
-    long size() {
+    public long size() {
         return content.length();
     }
 
-    String digest() {
+    public String digest() {
         return digest;
     }
 

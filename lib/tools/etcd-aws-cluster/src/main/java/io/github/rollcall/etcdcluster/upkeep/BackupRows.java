@@ -33,9 +33,9 @@ import org.jspecify.annotations.NullMarked;
 
 /** The rows of {@code --check} about the store and its backups. A backup is chosen by the rule of the real restore. */
 @NullMarked
-final class BackupRows {
+public final class BackupRows {
     /** A backup is reported as old after this time, unless {@code --backup-every} says how often it is taken. */
-    static final Duration OLD = Duration.ofHours(25);
+    public static final Duration OLD = Duration.ofHours(25);
 
     private static final String CHOOSE = "take a backup, or name one from --list-backups";
 
@@ -45,7 +45,7 @@ final class BackupRows {
     private final Fact<AwsClients> aws;
     private final ProgramChecks programs;
 
-    BackupRows(Checklist list, ClusterCommands commands, BackupStore store, Fact<AwsClients> aws) {
+    public BackupRows(Checklist list, ClusterCommands commands, BackupStore store, Fact<AwsClients> aws) {
         this.list = list;
         this.commands = commands;
         this.store = store;
@@ -54,12 +54,12 @@ final class BackupRows {
     }
 
     /** Adds the rows of {@code --list-backups}. */
-    void listing() {
+    public void listing() {
         list.add("newest backup", access(Use.READ), any -> latestOrWarning(Optional.empty(), OLD));
     }
 
     /** Adds the rows of {@code --verify-backup}. */
-    void drill(String choice) {
+    public void drill(String choice) {
         Fact<Backup> backup = list.find(
                 "backup", access(Use.READ), any -> resolve(choice, commands.restoringGroup()), BackupRows::named);
         list.add(
@@ -72,7 +72,7 @@ final class BackupRows {
     }
 
     /** Adds the rows for the members from which a snapshot is taken, and returns a connection to them. */
-    Fact<EtcdConnection> snapshotSource(Checklist rows, List<URI> endpoints) {
+    public Fact<EtcdConnection> snapshotSource(Checklist rows, List<URI> endpoints) {
         Fact<EtcdConnection> connection = GroupRows.rootAccess(rows, commands.etcd, endpoints);
         rows.add(
                 "temporary space",
@@ -88,14 +88,14 @@ final class BackupRows {
      *
      * @param old the age at which the newest backup is a warning
      */
-    void upload(Fact<Optional<String>> group, Duration old) {
+    public void upload(Fact<Optional<String>> group, Duration old) {
         list.add("temporary folder", () -> DiskCheck.temporaryFolder(commands.backups.temporaryDirectory()));
         Fact<?> listed = access(commands.backups.keepsAll() ? Use.UPLOAD : Use.UPLOAD_AND_DELETE);
         list.add("newest backup", group.after(listed), name -> latestOrWarning(name, old));
     }
 
     /** Adds the rows for a start after a total loss. */
-    void restore(RestoreChoice choice, Fact<GroupChecks> group) {
+    public void restore(RestoreChoice choice, Fact<GroupChecks> group) {
         Fact<?> listed = access(Use.RESTORE);
         Fact<Optional<Backup>> backup = choice instanceof RestoreChoice.Named named
                 ? list.find(
@@ -119,7 +119,7 @@ final class BackupRows {
     }
 
     /** Returns the name of the group, which is empty if the group could not be observed. */
-    static Fact<Optional<String>> nameOf(Fact<GroupChecks> group) {
+    public static Fact<Optional<String>> nameOf(Fact<GroupChecks> group) {
         return group.optional().map(found -> found.flatMap(GroupChecks::name));
     }
 

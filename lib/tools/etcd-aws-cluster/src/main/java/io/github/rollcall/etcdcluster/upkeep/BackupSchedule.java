@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
  * {@link #step}; any thread may read.
  */
 @NullMarked
-final class BackupSchedule {
+public final class BackupSchedule {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration MAX_LIST_INTERVAL = Duration.ofMinutes(1);
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
@@ -60,7 +60,7 @@ final class BackupSchedule {
     /** The peer URLs at this process's last backup. It limits the rate if a backup cannot name every member. */
     private Set<String> peersAtOwnBackup = Set.of();
 
-    BackupSchedule(
+    public BackupSchedule(
             BackupService backups,
             Duration interval,
             LocalMember local,
@@ -76,7 +76,7 @@ final class BackupSchedule {
     }
 
     /** Does the work that is due, and returns the time until the next step. */
-    Duration step() {
+    public Duration step() {
         boolean mayBeNewCluster = observe();
         if (!coordination.isCoordinator()) {
             backingUp.handOver();

@@ -49,7 +49,7 @@ public final class BackupSource {
     }
 
     /** Returns the endpoints of the option or the variables, or empty if the members are looked up in a group. */
-    Optional<List<URI>> configured() {
+    public Optional<List<URI>> configured() {
         boolean hasVariable = Stream.of("ETCDCTL_ENDPOINTS", "ETCD_HOST")
                 .anyMatch(name -> !environment.getOrDefault(name, "").isBlank());
         return !etcd.endpointsOfOption().isEmpty() || (hasVariable && cluster.group() == null)

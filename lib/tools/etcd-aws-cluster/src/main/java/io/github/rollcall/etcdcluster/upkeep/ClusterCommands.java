@@ -27,12 +27,12 @@ import software.amazon.awssdk.services.ec2.Ec2Client;
 /** Builds the service of each mode of {@code etcd-aws-cluster} from the options that the modes share. It makes no request. */
 @NullMarked
 public final class ClusterCommands {
-    final ClusterOptions cluster;
-    final EtcdOptions etcd;
-    final BackupOptions backups;
-    final IdentityOptions identity;
-    final AwsClients clients;
-    final Map<String, String> environment;
+    public final ClusterOptions cluster;
+    public final EtcdOptions etcd;
+    public final BackupOptions backups;
+    public final IdentityOptions identity;
+    public final AwsClients clients;
+    public final Map<String, String> environment;
     private final Duration patience;
 
     /**
@@ -102,7 +102,7 @@ public final class ClusterCommands {
      * Returns the group for which a command that observes no group chooses the latest backup: the value of {@code --asg}, or else the
      * group of a member's host. The group of any other host, such as a bastion, never restores a backup.
      */
-    Optional<String> restoringGroup() {
+    public Optional<String> restoringGroup() {
         if (cluster.group() != null || !cluster.isMemberHost()) {
             return Optional.ofNullable(cluster.group());
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * another node try.
  */
 @NullMarked
-class Coordination implements AutoCloseable {
+public class Coordination implements AutoCloseable {
     static final String KEY = "/etcd-aws-cluster/coordinator";
 
     private static final Duration TTL = Duration.ofSeconds(15);
@@ -32,7 +32,7 @@ class Coordination implements AutoCloseable {
     private volatile boolean isStandIn;
     private boolean isClosed;
 
-    Coordination(EtcdConnection etcd, LocalMember local, String instanceId, Threads threads) {
+    public Coordination(EtcdConnection etcd, LocalMember local, String instanceId, Threads threads) {
         this.etcd = etcd;
         this.local = local;
         this.instanceId = instanceId;
@@ -55,7 +55,7 @@ class Coordination implements AutoCloseable {
                 && isVacant();
     }
 
-    boolean isCoordinator() {
+    public boolean isCoordinator() {
         return isStandIn || election.filter(LeaderElection::isLeaseValid).isPresent();
     }
 

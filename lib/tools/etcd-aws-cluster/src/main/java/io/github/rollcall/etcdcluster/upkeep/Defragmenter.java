@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
  * waits for an hour.
  */
 @NullMarked
-final class Defragmenter {
+public final class Defragmenter {
     private static final Duration STANDBY = Duration.ofSeconds(1);
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(5);
 
@@ -42,7 +42,7 @@ final class Defragmenter {
     private final Log log = Log.of(task.name());
     private volatile Plan lastPlan = new DefragRules.NotNeeded();
 
-    Defragmenter(
+    public Defragmenter(
             EtcdOptions etcd, long threshold, LocalMember local, Coordination coordination, ChangeHistory history) {
         this.etcd = etcd;
         this.threshold = threshold;
@@ -52,7 +52,7 @@ final class Defragmenter {
     }
 
     /** Does the work that is due, and returns the time until the next step. */
-    Duration step() {
+    public Duration step() {
         if (!coordination.isCoordinator() || !(local.health() instanceof Serving cluster)) {
             task.handOver();
             lastPlan = new DefragRules.NotNeeded();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The rows of {@code --check} about the Auto Scaling group and its members. They come from the observation of a real run. */
 @NullMarked
-final class GroupRows {
+public final class GroupRows {
     private final Checklist list;
     private final ClusterCommands commands;
     private final Optional<BackupStore> store;
@@ -44,34 +44,34 @@ final class GroupRows {
     }
 
     /** Adds the rows for this instance and its account. */
-    static GroupRows ofMember(Checklist list, ClusterCommands commands) {
+    public static GroupRows ofMember(Checklist list, ClusterCommands commands) {
         Fact<InstanceIdentity> me = MetadataChecks.instance(list, commands.identity);
         return new GroupRows(list, commands, AwsChecks.accountFor(list, commands.clients, me), me.map(Optional::of));
     }
 
     /** Adds the same rows for a client. With {@code --asg}, it need not run on an instance. */
-    static GroupRows ofClient(Checklist list, ClusterCommands commands) {
+    public static GroupRows ofClient(Checklist list, ClusterCommands commands) {
         return commands.cluster.group() == null
                 ? ofMember(list, commands)
                 : new GroupRows(list, commands, AwsChecks.account(list, commands.clients), Fact.of(Optional.empty()));
     }
 
-    Fact<AwsClients> aws() {
+    public Fact<AwsClients> aws() {
         return aws;
     }
 
     /** Returns this instance. Call it only after {@link #ofMember}. */
-    Fact<InstanceIdentity> instance() {
+    public Fact<InstanceIdentity> instance() {
         return me.map(Optional::orElseThrow);
     }
 
     /** Observes the group for a command that cannot work without AWS. */
-    Fact<GroupChecks> observe(Mode mode, Fact<?> prerequisite) {
+    public Fact<GroupChecks> observe(Mode mode, Fact<?> prerequisite) {
         return observeAfter(permissions(UnaryOperator.identity()).after(prerequisite), checksOf(mode));
     }
 
     /** Observes the group for {@code --client}. */
-    Fact<GroupChecks> observeAsClient() {
+    public Fact<GroupChecks> observeAsClient() {
         return observeAfter(permissions(UnaryOperator.identity()).after(aws), GroupChecks::ofClient);
     }
 
@@ -80,12 +80,12 @@ final class GroupRows {
      *
      * @param severity turns a denial into the finding to report
      */
-    Fact<GroupChecks> observeEvenWithoutAws(Mode mode, UnaryOperator<Finding> severity) {
+    public Fact<GroupChecks> observeEvenWithoutAws(Mode mode, UnaryOperator<Finding> severity) {
         return observeAfter(permissions(severity).optional(), checksOf(mode));
     }
 
     /** Adds the rows for etcd. Changing the members, taking a snapshot and defragmenting all need the root role. */
-    static Fact<EtcdConnection> rootAccess(Checklist rows, EtcdOptions etcd, List<URI> endpoints) {
+    public static Fact<EtcdConnection> rootAccess(Checklist rows, EtcdOptions etcd, List<URI> endpoints) {
         Fact<EtcdConnection> connection = EtcdChecks.cluster(rows, etcd, endpoints);
         rows.add("etcd root role", connection, any -> MemberChecks.rootRole(etcd, endpoints));
         return connection;

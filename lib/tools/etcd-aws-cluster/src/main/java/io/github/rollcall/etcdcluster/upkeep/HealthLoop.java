@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Checks the local member regularly, logs changes of its state, and updates the election. Not thread-safe. */
 @NullMarked
-final class HealthLoop {
+public final class HealthLoop {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final LocalMember local;
@@ -22,7 +22,7 @@ final class HealthLoop {
     private final Log log = Log.of("watch");
     private Optional<Health> previous = Optional.empty();
 
-    HealthLoop(LocalMember local, Coordination coordination, MembershipLoop membership, Monitoring monitoring) {
+    public HealthLoop(LocalMember local, Coordination coordination, MembershipLoop membership, Monitoring monitoring) {
         this.local = local;
         this.coordination = coordination;
         this.membership = membership;
@@ -30,7 +30,7 @@ final class HealthLoop {
     }
 
     /** Checks the member once, and returns the time until the next check. */
-    Duration step() {
+    public Duration step() {
         Health health = local.check();
         if (previous.filter(last -> last.getClass() == health.getClass()).isEmpty()) {
             announce(health);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * left cannot release the lock, so the lock is free as soon as its holder is no longer a member. Not thread-safe.
  */
 @NullMarked
-final class LeaveLock {
+public final class LeaveLock {
     static final String KEY = "/etcd-aws-cluster/leaving";
 
     private static final Duration TTL = Duration.ofSeconds(30);
@@ -23,7 +23,7 @@ final class LeaveLock {
     private final Log log = Log.of("leave");
     private Optional<LeasedLock> held = Optional.empty();
 
-    LeaveLock(EtcdConnection etcd) {
+    public LeaveLock(EtcdConnection etcd) {
         this.etcd = etcd;
     }
 

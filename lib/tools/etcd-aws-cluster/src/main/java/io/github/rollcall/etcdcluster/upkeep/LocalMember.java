@@ -17,17 +17,18 @@ import org.jspecify.annotations.NullMarked;
 
 /** Observes the etcd member on this instance. Thread-safe. */
 @NullMarked
-class LocalMember implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(5);
+public class LocalMember implements AutoCloseable {
+    public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** The result of a health check. */
-    sealed interface Health {
+    public sealed interface Health {
         /** Describes the state for the log and the status page. */
         String describe();
     }
 
     /** The member votes and is part of a quorum. */
-    record Serving(EtcdMaintenance.Report report, List<EtcdMember> members, Set<String> alarms) implements Health {
+    public record Serving(EtcdMaintenance.Report report, List<EtcdMember> members, Set<String> alarms)
+            implements Health {
         @Override
         public String describe() {
             return "the local member is serving";
@@ -43,7 +44,7 @@ class LocalMember implements AutoCloseable {
     }
 
     /** No etcd responds, or the etcd that responds is not this instance's member. */
-    record Down(String reason) implements Health {
+    public record Down(String reason) implements Health {
         @Override
         public String describe() {
             return "the local member is unavailable: " + reason;
@@ -57,29 +58,29 @@ class LocalMember implements AutoCloseable {
     private volatile Health health = new Down("it has not been checked yet");
     private volatile Roster roster = Roster.NONE;
 
-    LocalMember(EtcdOptions etcd, URI url, InstanceIdentity me) {
+    public LocalMember(EtcdOptions etcd, URI url, InstanceIdentity me) {
         this.url = url;
         this.me = me;
         this.connection = etcd.connectToMember(url, TIMEOUT);
         this.maintenance = new EtcdMaintenance(etcd, url, TIMEOUT);
     }
 
-    URI url() {
+    public URI url() {
         return url;
     }
 
     /** Returns the result of the last check. */
-    Health health() {
+    public Health health() {
         return health;
     }
 
     /** Returns the members as the local member listed them last, with or without a quorum. */
-    Roster roster() {
+    public Roster roster() {
         return roster;
     }
 
     /** Checks the member now. */
-    Health check() {
+    public Health check() {
         Health found = observe();
         health = found;
         return found;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Performs membership changes and final backups, and records their outcome. Not thread-safe, except for {@link #tasks}. */
 @NullMarked
-final class MemberCare implements MembershipLoop.Actions {
+public final class MemberCare implements MembershipLoop.Actions {
     private final MemberUpkeep members;
     private final LocalMember local;
     private final LeaveLock lock;
@@ -32,7 +32,7 @@ final class MemberCare implements MembershipLoop.Actions {
     private final Log log = Log.of(leaving.name());
     private final OutageLog damage = new OutageLog(Log.of(saving.name()));
 
-    MemberCare(
+    public MemberCare(
             MemberUpkeep members,
             LocalMember local,
             LeaveLock lock,

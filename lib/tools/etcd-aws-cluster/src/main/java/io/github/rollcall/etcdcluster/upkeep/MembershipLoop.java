@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * {@link #step}, so this node makes one membership change at a time.
  */
 @NullMarked
-final class MembershipLoop {
+public final class MembershipLoop {
     private static final Duration TICK = Duration.ofMillis(500);
     private static final Duration LEAVE_RETRY = Duration.ofSeconds(2);
     private static final Duration BACKUP_RETRY = Duration.ofMinutes(1);
@@ -27,7 +27,7 @@ final class MembershipLoop {
     private static final Staying NO_NOTICE = new Staying(Presence.PRESENT, OptionalLong.empty());
 
     /** The membership changes and backups. None of them throws an exception for a failed request. */
-    interface Actions extends TerminationPlan.Actions {
+    public interface Actions extends TerminationPlan.Actions {
         /** Takes a backup of a member that keeps running, and therefore leaves a reserve on its disk. */
         TerminationPlan.Saved backUpAndStay();
 
@@ -63,7 +63,7 @@ final class MembershipLoop {
     private Phase phase = NO_NOTICE;
     private long nextRemoval;
 
-    MembershipLoop(
+    public MembershipLoop(
             Actions care,
             Supplier<Health> health,
             BooleanSupplier isCoordinator,
@@ -82,7 +82,7 @@ final class MembershipLoop {
     }
 
     /** Does the work that is due, and returns the time until the next step. */
-    Duration step() {
+    public Duration step() {
         Presence presence = notices.get();
         phase = presence instanceof Presence.Absent notice && notice.isPermanent() ? depart(notice) : stay(presence);
         if (phase instanceof Released || phase instanceof Left) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Presents the state of {@code --watch} as a status page and as metrics. It makes no requests. Thread-safe. */
 @NullMarked
-final class WatchReport implements Monitored {
+public final class WatchReport implements Monitored {
     private final LocalMember local;
     private final SurveyReport survey;
     private final Coordination coordination;
@@ -34,7 +34,7 @@ final class WatchReport implements Monitored {
     private final ChangeHistory history;
     private final AwsClients aws;
 
-    WatchReport(
+    public WatchReport(
             LocalMember local,
             ClusterSurvey survey,
             Coordination coordination,

@@ -10,14 +10,14 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Clearance(Kind kind, String reason, String advice) {
-    static final Clearance CLEAR = new Clearance(Kind.CLEAR, "");
+    public static final Clearance CLEAR = new Clearance(Kind.CLEAR, "");
 
-    Clearance(Kind kind, String reason) {
+    public Clearance(Kind kind, String reason) {
         this(kind, reason, "");
     }
 
     /** The constants are in the order of their severity. */
-    enum Kind {
+    public enum Kind {
         CLEAR,
         /** The reading neither confirms nor contradicts the earlier readings. */
         UNKNOWN,

@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
  * @param source the name of the volume, or the path on the host
  */
 @NullMarked
-record Mount(String path, Kind kind, String source, boolean isWritable) {
-    enum Kind {
+public record Mount(String path, Kind kind, String source, boolean isWritable) {
+    public enum Kind {
         VOLUME,
         BIND
     }
@@ -21,21 +21,21 @@ record Mount(String path, Kind kind, String source, boolean isWritable) {
 
     private static final Pattern GENERATED_NAME = Pattern.compile("\\p{XDigit}{64}");
 
-    boolean isAnonymous() {
+    public boolean isAnonymous() {
         return kind == Kind.VOLUME
                 && (source.equals(NEW_VOLUME) || GENERATED_NAME.matcher(source).matches());
     }
 
-    boolean hasSourceOf(Mount other) {
+    public boolean hasSourceOf(Mount other) {
         return kind == other.kind && source.equals(other.source);
     }
 
     /** Two paths on the host can be links to one folder, as they are if each release has its own folder. */
-    boolean mayShare(Mount other) {
+    public boolean mayShare(Mount other) {
         return hasSourceOf(other) || (kind == Kind.BIND && other.kind == Kind.BIND && path.equals(other.path));
     }
 
-    String describeSource() {
+    public String describeSource() {
         return kind == Kind.VOLUME ? "the volume " + source : source;
     }
 }

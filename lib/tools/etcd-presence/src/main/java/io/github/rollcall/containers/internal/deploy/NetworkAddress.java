@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** An IP address or a MAC address of a container on one Docker network. */
 @NullMarked
-record NetworkAddress(String network, String value) {
+public record NetworkAddress(String network, String value) {
     /** Returns the addresses in these fields of a network's settings. Each is a JSON pointer. */
     static Stream<NetworkAddress> read(String network, JsonNode settings, String... fields) {
         return Stream.of(fields)
@@ -20,11 +20,11 @@ record NetworkAddress(String network, String value) {
                 .map(value -> new NetworkAddress(network, value));
     }
 
-    boolean isMac() {
+    public boolean isMac() {
         return IpAddress.canonical(value) == null;
     }
 
-    String describe() {
+    public String describe() {
         return "the " + (isMac() ? "MAC " : "") + "address " + value + " on the network " + network;
     }
 }

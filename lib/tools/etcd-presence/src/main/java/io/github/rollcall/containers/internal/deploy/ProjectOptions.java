@@ -32,7 +32,7 @@ public record ProjectOptions(
      * Returns the labels in which Compose would record these paths, without their prefix. If Compose chooses the files itself, their
      * list is empty, and the project's folder is assumed to be the current folder.
      */
-    Map<String, String> labels(Map<String, String> environment, Path current) {
+    public Map<String, String> labels(Map<String, String> environment, Path current) {
         String variable = environment.getOrDefault("COMPOSE_FILE", "");
         String separator = environment.getOrDefault("COMPOSE_PATH_SEPARATOR", "");
         List<String> named = files.isEmpty() && !variable.isEmpty()

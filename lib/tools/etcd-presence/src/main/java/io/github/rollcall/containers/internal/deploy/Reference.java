@@ -20,7 +20,7 @@ public record Reference(String container, Kind kind) {
     /** A shorter hexadecimal word, such as "db", is more probably a name than the start of an ID. */
     private static final int SHORT_ID = 12;
 
-    enum Kind {
+    public enum Kind {
         NETWORK_NAMESPACE,
         PID_NAMESPACE,
         IPC_NAMESPACE,

@@ -42,7 +42,7 @@ public record Replica(
         Addresses addresses,
         List<Mount> mounts,
         Origin origin) {
-    enum State {
+    public enum State {
         /** The container has never started. */
         CREATED,
         STOPPED,
@@ -57,11 +57,11 @@ public record Replica(
         PAUSED;
 
         /** Returns true if the container has its ports and addresses. */
-        boolean isUp() {
+        public boolean isUp() {
             return !isStopped() && this != RESTARTING;
         }
 
-        boolean isStopped() {
+        public boolean isStopped() {
             return this == CREATED || this == STOPPED;
         }
     }
@@ -72,7 +72,7 @@ public record Replica(
      * @param current the IP and MAC addresses that it has now
      * @param fixed the IP addresses that its configuration names
      */
-    record Addresses(List<NetworkAddress> current, List<NetworkAddress> fixed) {}
+    public record Addresses(List<NetworkAddress> current, List<NetworkAddress> fixed) {}
 
     /**
      * How Compose created the container.
@@ -83,7 +83,7 @@ public record Replica(
      * @param containerName the container's name, unless Compose has generated it
      * @param composeVersion is empty if that build of Compose has no version
      */
-    record Origin(
+    public record Origin(
             List<Source> files,
             String folder,
             boolean hasSeparateFolder,
@@ -91,7 +91,7 @@ public record Replica(
             Optional<String> containerName,
             String composeVersion) {
         /** Returns false for the preview of a replica whose Compose files are chosen by Compose. */
-        boolean hasKnownFiles() {
+        public boolean hasKnownFiles() {
             return files.stream().anyMatch(Source::isComposeFile);
         }
     }
@@ -102,33 +102,33 @@ public record Replica(
      * @param option the option of Compose that names this kind of file
      * @param relative the path from the project's folder, which can be a different folder for each release
      */
-    record Source(String option, String absolute, String relative) {
+    public record Source(String option, String absolute, String relative) {
         private static final Pattern DEFAULT_NAME = Pattern.compile("(docker-)?compose(\\.override)?\\.ya?ml");
 
-        boolean isComposeFile() {
+        public boolean isComposeFile() {
             return option.equals("--file");
         }
 
         /** Returns true if Compose looks for this file by default, in the file's own project folder or in this folder. */
-        boolean isDefaultFile(String folder) {
+        public boolean isDefaultFile(String folder) {
             return Stream.of(
                             relative,
                             Path.of("/", folder).relativize(Path.of(absolute)).toString())
                     .anyMatch(DEFAULT_NAME.asMatchPredicate());
         }
 
-        boolean isIn(List<Source> others) {
+        public boolean isIn(List<Source> others) {
             return others.stream()
                     .anyMatch(other -> absolute.equals(other.absolute) || relative.equals(other.relative));
         }
     }
 
-    boolean isHealthy() {
+    public boolean isHealthy() {
         return state == State.READY || state == State.FAILING;
     }
 
     /** Returns a phrase such as "has exited" if the replica has failed. */
-    Optional<String> failure() {
+    public Optional<String> failure() {
         return switch (hasRestarted ? State.RESTARTING : state) {
             case CREATED, STOPPED, RESTARTING -> Optional.of("has exited");
             case UNHEALTHY -> Optional.of("is unhealthy");
@@ -137,35 +137,35 @@ public record Replica(
         };
     }
 
-    boolean hasFailed() {
+    public boolean hasFailed() {
         return failure().isPresent();
     }
 
     /** Recognizes these replicas in a later reading. */
-    static Predicate<Replica> among(List<Replica> replicas) {
+    public static Predicate<Replica> among(List<Replica> replicas) {
         return one -> replicas.stream().anyMatch(other -> other.id.equals(one.id));
     }
 
-    boolean isRenamed() {
+    public boolean isRenamed() {
         return name.endsWith(DrainingName.SUFFIX);
     }
 
     /** Returns the names of its targets, such as {@code alb/us-east-1/api}. */
-    Set<String> targets() {
+    public Set<String> targets() {
         return targets(List.of(this));
     }
 
-    static Set<String> targets(List<Replica> replicas) {
+    public static Set<String> targets(List<Replica> replicas) {
         return new TreeSet<>(
                 members(replicas).stream().map(Announcement::balancerName).toList());
     }
 
-    static List<Announcement> members(List<Replica> replicas) {
+    public static List<Announcement> members(List<Replica> replicas) {
         return replicas.stream().flatMap(one -> one.members.stream()).distinct().toList();
     }
 
     /** Returns the members that this replica can have if it was registered by hand in a target that only the others name. */
-    Stream<Announcement> manualMembers(List<Replica> others) {
+    public Stream<Announcement> manualMembers(List<Replica> others) {
         return members(others).stream()
                 .filter(other -> !targets().contains(other.balancerName()))
                 .flatMap(other -> membersLike(other.member())

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * create the replica, because Compose would treat that container, and its networks and volumes, as the service's own.
  */
 @NullMarked
-final class ReplicaPreview {
+public final class ReplicaPreview {
     private static final Pattern PORT_RANGE = Pattern.compile("(\\d{1,5})-(\\d{1,5})(.*)");
 
     private ReplicaPreview() {}
@@ -28,7 +28,7 @@ final class ReplicaPreview {
      * @param image Docker's description of the service's image
      * @param origin the labels for Compose's version and files, without their prefix
      */
-    static JsonNode of(JsonNode model, String service, JsonNode image, Map<String, String> origin) {
+    public static JsonNode of(JsonNode model, String service, JsonNode image, Map<String, String> origin) {
         JsonNode settings = model.path("services").path(service);
         JsonNode defaults = image.path("Config");
         ObjectNode replica = JsonNodeFactory.instance

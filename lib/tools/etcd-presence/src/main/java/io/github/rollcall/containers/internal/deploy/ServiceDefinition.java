@@ -27,7 +27,7 @@ public record ServiceDefinition(
         List<String> providers,
         List<NetworkAddress> fixedAddresses) {
     /** Reads the output of {@code docker compose config --format json}. */
-    static ServiceDefinition of(JsonNode configuration, String service) {
+    public static ServiceDefinition of(JsonNode configuration, String service) {
         JsonNode settings = configuration.path("services").path(service);
         Stream<String> hooks =
                 Stream.of("pre_start", "pre_stop").filter(settings::has).map(hook -> "the " + hook + " hook");

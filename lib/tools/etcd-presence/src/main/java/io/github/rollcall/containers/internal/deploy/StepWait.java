@@ -73,7 +73,7 @@ public record StepWait(Duration timeout, Shutdown shutdown, DoubleSupplier rando
         until(condition, Duration.ZERO, "");
     }
 
-    void requireNoSignal() {
+    public void requireNoSignal() {
         if (shutdown.isRequested()) {
             throw new RollcallException(ExitCode.TEMPORARY, "interrupted");
         }
