@@ -14,7 +14,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.github.rollcall.compatibility.LibraryApi;
-import io.github.rollcall.etcdcluster.backup.Snapshot;
+import io.github.rollcall.etcdcluster.snapshot.Snapshot;
 import io.github.rollcall.harness.Library;
 import io.github.rollcall.lifecycle.Progress;
 import java.io.IOException;

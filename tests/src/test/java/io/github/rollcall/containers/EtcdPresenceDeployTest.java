@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.github.rollcall.containers.compose.PreviewComparison;
 import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.DockerServer;
 import io.github.rollcall.harness.InProcess;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.github.rollcall.containers.docker.DockerContainers;
 import io.github.rollcall.harness.DockerProxy;
 import io.github.rollcall.harness.DockerServer;
 import io.github.rollcall.harness.EtcdServer;

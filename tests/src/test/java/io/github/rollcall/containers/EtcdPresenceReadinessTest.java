@@ -3,6 +3,8 @@ package io.github.rollcall.containers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.containers.docker.DockerContainers;
+import io.github.rollcall.containers.watch.ContainerWatcherTest;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.Shutdown;

@@ -2,6 +2,8 @@ package io.github.rollcall.containers;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.rollcall.containers.docker.DockerContainers;
+import io.github.rollcall.containers.watch.ContainerWatcherTest;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.process.Monitoring;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.etcdcluster.backup.internal.SnapshotDigest;
+import io.github.rollcall.etcdcluster.snapshot.SnapshotDigest;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.tool.RollcallException;
 import java.io.FileOutputStream;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.etcd.EtcdUrls;
+import io.github.rollcall.etcdcluster.files.DataDirectory;
+import io.github.rollcall.etcdcluster.node.ClusterOptions;
+import io.github.rollcall.etcdcluster.observe.SchemeRules;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ToolRunner;

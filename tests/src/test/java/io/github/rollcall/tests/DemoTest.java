@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.github.rollcall.containers.DockerContainers;
+import io.github.rollcall.containers.docker.DockerContainers;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.harness.EtcdServer;

@@ -6,7 +6,7 @@ import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdOptions;
-import io.github.rollcall.etcdcluster.backup.internal.history.GroupFinder;
+import io.github.rollcall.etcdcluster.history.GroupFinder;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.process.Monitored;

@@ -2,7 +2,7 @@ package io.github.rollcall.script;
 
 import io.github.rollcall.clustercron.MasterElection;
 import io.github.rollcall.etcd.EtcdUrls;
-import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.history.BackupStore;
 import io.github.rollcall.script.internal.Clients;
 import io.github.rollcall.script.internal.ClusterJobs;
 import io.github.rollcall.script.internal.Commands;

@@ -2,7 +2,7 @@ package io.github.rollcall.check.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.etcdcluster.internal.start.Decision;
+import io.github.rollcall.etcdcluster.observe.Decision;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Diagnosis;

@@ -3,9 +3,10 @@ package io.github.rollcall.etcdcluster.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
-import io.github.rollcall.etcdcluster.backup.internal.history.MemoryStore;
-import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
+import io.github.rollcall.etcdcluster.history.Backup;
+import io.github.rollcall.etcdcluster.history.HistoryReader;
+import io.github.rollcall.etcdcluster.history.MemoryStore;
+import io.github.rollcall.etcdcluster.history.Provenance;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

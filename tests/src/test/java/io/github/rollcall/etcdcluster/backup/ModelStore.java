@@ -1,13 +1,16 @@
 package io.github.rollcall.etcdcluster.backup;
 
 import io.github.rollcall.etcd.EtcdMember;
-import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
-import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
-import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
-import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
-import io.github.rollcall.etcdcluster.backup.internal.history.RestoreRecord;
+import io.github.rollcall.etcdcluster.history.Backup;
+import io.github.rollcall.etcdcluster.history.BackupStore;
+import io.github.rollcall.etcdcluster.history.HistoryReader;
+import io.github.rollcall.etcdcluster.history.Provenance;
+import io.github.rollcall.etcdcluster.history.RestoreRecord;
 import io.github.rollcall.etcdcluster.model.ModelBucket;
 import io.github.rollcall.etcdcluster.model.ModelRelease;
+import io.github.rollcall.etcdcluster.snapshot.BackupProgress;
+import io.github.rollcall.etcdcluster.snapshot.DownloadedBackup;
+import io.github.rollcall.etcdcluster.snapshot.Snapshot;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.nio.file.Path;

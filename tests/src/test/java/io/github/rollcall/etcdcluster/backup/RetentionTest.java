@@ -2,11 +2,12 @@ package io.github.rollcall.etcdcluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
-import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
-import io.github.rollcall.etcdcluster.backup.internal.history.MemoryStore;
-import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
-import io.github.rollcall.etcdcluster.backup.internal.history.RecordedPolicy;
+import io.github.rollcall.etcdcluster.history.Backup;
+import io.github.rollcall.etcdcluster.history.Histories;
+import io.github.rollcall.etcdcluster.history.HistoryReader;
+import io.github.rollcall.etcdcluster.history.MemoryStore;
+import io.github.rollcall.etcdcluster.history.Provenance;
+import io.github.rollcall.etcdcluster.history.RecordedPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

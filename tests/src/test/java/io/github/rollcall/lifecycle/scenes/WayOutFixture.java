@@ -5,9 +5,9 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.containers.internal.publish.Draining;
-import io.github.rollcall.containers.internal.publish.HostTraffic;
-import io.github.rollcall.containers.internal.publish.Listing;
+import io.github.rollcall.containers.publish.Draining;
+import io.github.rollcall.containers.publish.HostTraffic;
+import io.github.rollcall.containers.publish.Listing;
 import io.github.rollcall.elbpresence.ElbPresenceService;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.Balancer;

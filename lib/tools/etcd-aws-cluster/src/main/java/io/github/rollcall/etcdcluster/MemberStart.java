@@ -2,9 +2,14 @@ package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.etcdcluster.DependencyRules.Dependency;
-import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
-import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.decide.EtcdEnvironment;
+import io.github.rollcall.etcdcluster.files.DataDirectory;
+import io.github.rollcall.etcdcluster.history.BackupStore;
+import io.github.rollcall.etcdcluster.node.ClusterOptions;
+import io.github.rollcall.etcdcluster.start.DependencyRules;
+import io.github.rollcall.etcdcluster.start.DependencyRules.Dependency;
+import io.github.rollcall.etcdcluster.start.EtcdClusterService;
+import io.github.rollcall.etcdcluster.start.EtcdClusterService.Mode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.StartupPatience;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.github.rollcall.containers;
 
-import io.github.rollcall.containers.internal.deploy.DeployRequest;
-import io.github.rollcall.containers.internal.deploy.ProjectOptions;
-import io.github.rollcall.containers.internal.rules.Discovery;
+import io.github.rollcall.containers.compose.ProjectOptions;
+import io.github.rollcall.containers.deploy.DeployRequest;
+import io.github.rollcall.containers.discovery.Discovery;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.membership.MemberClass;

@@ -1,7 +1,8 @@
 package io.github.rollcall.containers;
 
-import io.github.rollcall.containers.internal.rules.Discovery;
-import io.github.rollcall.containers.internal.rules.DnsRecords;
+import io.github.rollcall.containers.discovery.Discovery;
+import io.github.rollcall.containers.discovery.DnsRecords;
+import io.github.rollcall.containers.watch.PresenceOptions;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.OptionGroup;

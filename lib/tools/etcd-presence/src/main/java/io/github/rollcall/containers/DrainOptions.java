@@ -2,7 +2,7 @@ package io.github.rollcall.containers;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
-import io.github.rollcall.containers.internal.publish.Draining;
+import io.github.rollcall.containers.publish.Draining;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;

@@ -1,15 +1,18 @@
 package io.github.rollcall.containers;
 
 import io.github.rollcall.aws.AwsOptions;
-import io.github.rollcall.containers.internal.docker.DockerNetwork;
-import io.github.rollcall.containers.internal.docker.ListedContainer;
-import io.github.rollcall.containers.internal.docker.RunningContainer;
-import io.github.rollcall.containers.internal.rules.Discovery;
-import io.github.rollcall.containers.internal.rules.Host;
-import io.github.rollcall.containers.internal.rules.HostLookup;
-import io.github.rollcall.containers.internal.rules.PublicationRules;
-import io.github.rollcall.containers.internal.status.ContainerTable;
-import io.github.rollcall.containers.internal.status.ContainerTargets;
+import io.github.rollcall.containers.discovery.Discovery;
+import io.github.rollcall.containers.discovery.Host;
+import io.github.rollcall.containers.discovery.HostLookup;
+import io.github.rollcall.containers.discovery.PublicationRules;
+import io.github.rollcall.containers.docker.DockerContainers;
+import io.github.rollcall.containers.docker.DockerNetwork;
+import io.github.rollcall.containers.docker.ListedContainer;
+import io.github.rollcall.containers.docker.PublishedPorts;
+import io.github.rollcall.containers.docker.RunningContainer;
+import io.github.rollcall.containers.status.ContainerTable;
+import io.github.rollcall.containers.status.ContainerTargets;
+import io.github.rollcall.containers.watch.PresenceOptions;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.membership.internal.AwsMemberSource;
 import io.github.rollcall.membership.internal.MemberSource;

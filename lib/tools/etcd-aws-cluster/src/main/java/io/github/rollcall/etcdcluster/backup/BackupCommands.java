@@ -1,6 +1,6 @@
 package io.github.rollcall.etcdcluster.backup;
 
-import io.github.rollcall.etcdcluster.backup.internal.BackupWork;
+import io.github.rollcall.etcdcluster.history.Backup;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;

@@ -1,8 +1,10 @@
 package io.github.rollcall.etcdcluster.backup;
 
 import com.google.gson.JsonObject;
-import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
-import io.github.rollcall.etcdcluster.backup.internal.history.History;
+import io.github.rollcall.etcdcluster.history.Backup;
+import io.github.rollcall.etcdcluster.history.Histories;
+import io.github.rollcall.etcdcluster.history.History;
+import io.github.rollcall.etcdcluster.snapshot.Sizes;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.internal.PrintableJson;
 import java.time.temporal.ChronoUnit;

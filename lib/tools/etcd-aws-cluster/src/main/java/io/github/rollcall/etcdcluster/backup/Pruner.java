@@ -1,10 +1,11 @@
 package io.github.rollcall.etcdcluster.backup;
 
 import io.github.rollcall.etcd.internal.Runbooks;
-import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
-import io.github.rollcall.etcdcluster.backup.internal.history.History;
-import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
-import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
+import io.github.rollcall.etcdcluster.history.Backup;
+import io.github.rollcall.etcdcluster.history.Histories;
+import io.github.rollcall.etcdcluster.history.History;
+import io.github.rollcall.etcdcluster.history.HistoryReader;
+import io.github.rollcall.etcdcluster.history.Provenance;
 import io.github.rollcall.tool.Log;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,8 @@
 package io.github.rollcall.etcdcluster.backup;
 
-import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
-import io.github.rollcall.etcdcluster.backup.internal.history.History;
+import io.github.rollcall.etcdcluster.history.Backup;
+import io.github.rollcall.etcdcluster.history.Histories;
+import io.github.rollcall.etcdcluster.history.History;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

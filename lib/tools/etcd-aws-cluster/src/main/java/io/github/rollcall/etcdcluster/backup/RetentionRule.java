@@ -1,6 +1,6 @@
 package io.github.rollcall.etcdcluster.backup;
 
-import io.github.rollcall.etcdcluster.backup.internal.history.RecordedPolicy;
+import io.github.rollcall.etcdcluster.history.RecordedPolicy;
 import org.jspecify.annotations.NullMarked;
 
 /**

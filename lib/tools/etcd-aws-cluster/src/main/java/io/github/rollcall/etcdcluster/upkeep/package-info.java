@@ -1,2 +1,0 @@
-/** The daemon that runs next to an etcd member: backups, defragmentation and departures. */
-package io.github.rollcall.etcdcluster.upkeep;

@@ -1,0 +1,82 @@
+package io.github.rollcall.containers.deploy;
+
+import static io.github.rollcall.containers.deploy.Objection.SEE_MANUAL;
+import static io.github.rollcall.containers.deploy.Objection.refusal;
+import static io.github.rollcall.containers.deploy.Objection.warning;
+
+import io.github.rollcall.containers.replica.Mount;
+import io.github.rollcall.containers.replica.Replica;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides whether a release keeps the data in the old replicas' mounts. It is a pure function. {@code docker compose up} stops a
+ * container first, and gives its anonymous volumes to its replacement. A deployment can do neither.
+ *
+ * @param release one of the new replicas
+ * @param hasReplicaCount whether the file or the command gives a number of replicas, which states that several may run at once
+ */
+@NullMarked
+record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, DeployRequest request) {
+    private static final String MOUNTS = "mounts";
+
+    Stream<Objection> objections() {
+        return old.stream()
+                .flatMap(replica -> Stream.of(projectFolder(replica).stream(), lostData(replica), sharedMounts(replica))
+                        .flatMap(Function.identity()));
+    }
+
+    /** The project's folder has the .env file, and is the base of every relative path. */
+    private Optional<Objection> projectFolder(Replica replica) {
+        String folder = replica.origin().folder();
+        if (!replica.origin().hasSeparateFolder()
+                || folder.equals(release.origin().folder())
+                || request.chosenFiles().contains("--project-directory")) {
+            return Optional.empty();
+        }
+        return Optional.of(refusal(
+                "files",
+                "the old replicas have the project folder " + folder + ", and the new replicas would have "
+                        + release.origin().folder(),
+                "name the project folder of this release with --project-directory"));
+    }
+
+    private Stream<Objection> lostData(Replica replica) {
+        return release.mounts().stream().flatMap(next -> replica.mounts().stream()
+                .filter(before -> before.path().equals(next.path()) && !before.hasSourceOf(next))
+                .flatMap(before -> lostData(before, next).stream()));
+    }
+
+    /** A new source that the file names is intended. An anonymous volume is new for each replica. */
+    private static Optional<Objection> lostData(Mount before, Mount next) {
+        if (next.isAnonymous()) {
+            return Optional.of(refusal(
+                    MOUNTS,
+                    "the new replicas would start with an empty anonymous volume at " + next.path()
+                            + ", and its data is in " + before.describeSource(),
+                    "if the service needs no data there, mount a tmpfs at that path. Otherwise " + SEE_MANUAL));
+        }
+        return before.kind() == Mount.Kind.VOLUME && next.kind() == Mount.Kind.VOLUME
+                ? Optional.of(warning(
+                        MOUNTS,
+                        "the new replicas do not get the data in " + next.path() + ", which stays in "
+                                + before.describeSource(),
+                        "if the service needs that data, copy it into " + next.describeSource()))
+                : Optional.empty();
+    }
+
+    private Stream<Objection> sharedMounts(Replica replica) {
+        return release.mounts().stream()
+                .filter(next -> !hasReplicaCount && next.isWritable())
+                .filter(next ->
+                        replica.mounts().stream().anyMatch(before -> before.isWritable() && before.mayShare(next)))
+                .map(next -> refusal(
+                        MOUNTS,
+                        "the service has one replica, and during a deployment two replicas will share the writable mount at "
+                                + next.path() + ", where each can overwrite the other's changes",
+                        "if the service only reads there, make the mount read-only. Otherwise " + SEE_MANUAL));
+    }
+}

@@ -1,2 +1,0 @@
-/** The checks of {@code etcd-presence --check}. */
-package io.github.rollcall.containers.internal.check;

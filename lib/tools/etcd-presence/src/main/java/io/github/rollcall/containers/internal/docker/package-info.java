@@ -1,2 +1,0 @@
-/** Models the containers that Docker lists and inspects. */
-package io.github.rollcall.containers.internal.docker;

@@ -1,2 +1,0 @@
-/** Reports what AWS says about containers. */
-package io.github.rollcall.containers.internal.status;

@@ -1,0 +1,63 @@
+package io.github.rollcall.containers.deploy;
+
+import io.github.rollcall.containers.replica.InspectedReplica;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests which changes of mounts and of the project's folder are refused. A volume such as #a is anonymous. */
+class MountRulesTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            volume:#a:/data       | volume:#b:/data       | false | refusal: empty anonymous volume at /data
+            volume:#a:/data       | volume:#b:/data       | true  | refusal: empty anonymous volume at /data
+            volume:db:/data       | volume:#b:/data       | true  | refusal: its data is in the volume db
+            bind:/srv:/data       | volume:#b:/data       | true  | refusal: its data is in /srv
+            volume:#a:/data       | volume:#a:/data       | true  |
+                                  | volume:#b:/data       | false |
+            volume:#a:/data       | tmpfs::/data          | false |
+            volume:#a:/data       | bind:/srv:/data       | false |
+            volume:#a:/data       | volume:db:/data       | false | warning: copy it into the volume db
+            volume:db:/data       | volume:db:/data       | false | refusal: two replicas will share the writable mount at /data
+            volume:db:/data       | volume:db:/moved      | false | refusal: share the writable mount at /moved
+            bind:/srv:/data       | bind:/srv:/data       | false | refusal: two replicas will share
+            bind:/1/link:/data    | bind:/2/link:/data    | false | refusal: two replicas will share
+            volume:db:/data       | volume:db:/data       | true  |
+            bind:/srv:/data       | bind:/srv:/data:ro    | false |
+            bind:/srv:/data:ro    | bind:/srv:/data       | false |
+            bind:/srv:/data       | bind:/mnt:/other      | false |
+            tmpfs::/data          | tmpfs::/data          | false |
+            """)
+    void mounts(String old, String next, boolean hasReplicaCount, String expected) {
+        assertVerdict(
+                new InspectedReplica().mount(old), new InspectedReplica().mount(next), hasReplicaCount, null, expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            /a /a/d/c.yaml | /a/d /a/d/c.yaml |                     | refusal: folder /a, and the new replicas would have /a/d
+            /a /b/c.yaml   | /b /b/c.yaml     |                     | refusal: --project-directory
+            /a/b /a/c.yaml | /c/d /c/d/c.yaml |                     | refusal: --project-directory
+            /a /a/d/c.yaml | /b /b/d/c.yaml   | --project-directory |
+            /a /a/d/c.yaml | /a /a/c.yaml     |                     |
+            /a /a/c.yaml   | /b /b/c.yaml     |                     |
+            /a/d d/c.yaml  | /b/d /b/d/c.yaml |                     |
+            """)
+    void projectFolders(String old, String next, String options, String expected) {
+        assertVerdict(
+                new InspectedReplica().project(old), new InspectedReplica().project(next), false, options, expected);
+    }
+
+    private static void assertVerdict(
+            InspectedReplica old, InspectedReplica next, boolean hasReplicaCount, String options, String expected) {
+        MountRules rules = new MountRules(
+                List.of(old.read()), next.created().read(), hasReplicaCount, SampleReplicas.request(options));
+        TakeoverTest.assertVerdict(rules.objections().toList(), expected);
+    }
+}
