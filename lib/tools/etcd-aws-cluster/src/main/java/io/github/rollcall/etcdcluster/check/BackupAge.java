@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Judges the age of the backup that a restore would use. Pure. */
 @NullMarked
-public final class BackupAge {
+final class BackupAge {
     private BackupAge() {}
 
     /** Returns a warning if there is no backup, or if it is older than the limit. */

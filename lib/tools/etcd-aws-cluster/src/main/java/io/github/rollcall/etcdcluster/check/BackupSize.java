@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Recognizes an empty or truncated backup by its size, without downloading it. Pure. */
 @NullMarked
-public final class BackupSize {
+final class BackupSize {
 
     private BackupSize() {}
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Checks the access to etcd that only an administrator has. */
 @NullMarked
-public final class MemberChecks {
+final class MemberChecks {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private MemberChecks() {}

@@ -29,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
  * may delete the object. Without {@code s3:DeleteObject}, it tests the write with a multipart upload that it aborts.
  */
 @NullMarked
-public final class StoreChecks {
+final class StoreChecks {
     /** No object has this ETag, so a request with it changes nothing. */
     private static final String WRONG_ETAG = "\"00000000000000000000000000000000\"";
 

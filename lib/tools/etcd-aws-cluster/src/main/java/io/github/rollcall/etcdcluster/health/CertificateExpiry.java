@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** When a certificate expires. */
 @NullMarked
-public sealed interface CertificateExpiry {
+sealed interface CertificateExpiry {
     /** A certificate is reported this long before it expires. */
     Duration NOTICE = Duration.ofDays(30);
 

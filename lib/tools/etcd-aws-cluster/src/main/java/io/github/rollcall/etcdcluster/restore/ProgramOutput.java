@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The file that receives the output of etcd or its restore command while they work on a backup. */
 @NullMarked
-public record ProgramOutput(Path file) {
+record ProgramOutput(Path file) {
     private static final int MAX_OUTPUT_BYTES = 256 * 1024;
     private static final int MAX_REASON_CHARS = 400;
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Runs the restore command, for a restore and for the drill alike. */
 @NullMarked
-public record RestoreRun(InstalledEtcd installed, RestoreCommand command, Shutdown shutdown) {
+record RestoreRun(InstalledEtcd installed, RestoreCommand command, Shutdown shutdown) {
     /**
      * The member that a snapshot is restored as.
      *

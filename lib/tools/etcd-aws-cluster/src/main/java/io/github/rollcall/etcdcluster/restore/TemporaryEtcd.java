@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
  * contacts the real cluster. It listens only on Unix sockets in the workspace, which no other user can reach.
  */
 @NullMarked
-public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Workspace workspace, Shutdown shutdown) {
+record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Workspace workspace, Shutdown shutdown) {
     private static final String NAME = "verify";
 
     /** Every supported etcd takes the host and the port of a unix URL as the name of a socket in its working directory. */

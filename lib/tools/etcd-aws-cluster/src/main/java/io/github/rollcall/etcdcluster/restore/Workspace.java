@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * Thread-safe.
  */
 @NullMarked
-public final class Workspace implements AutoCloseable {
+final class Workspace implements AutoCloseable {
     /** Each line of input is the ID of the running program, or is empty after that program has exited. */
     private static final String JANITOR =
             """

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * @param isInSync true if etcd has all keys of the container, including the keys that it shares with other containers
  */
 @NullMarked
-public record ContainerView(
+record ContainerView(
         Status.Subject subject,
         List<String> problems,
         List<String> warnings,

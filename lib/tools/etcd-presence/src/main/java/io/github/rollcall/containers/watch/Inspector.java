@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  * its next health check.
  */
 @NullMarked
-public final class Inspector {
+final class Inspector {
     /** A failed request is not repeated for this many times its duration, so a stuck container rarely delays the others. */
     private static final int PAUSE_FACTOR = 10;
 
