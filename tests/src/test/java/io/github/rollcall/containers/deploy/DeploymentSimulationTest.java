@@ -209,7 +209,8 @@ class DeploymentSimulationTest {
 
         assertDeploys("", 75, 1, 2, 3, 4);
 
-        assertThat(host.log).contains("0.17.0", "--min-members", "--policy", "run the command again\n");
+        assertThat(host.log)
+                .contains("etcd-presence is running", "--min-members", "--policy", "run the command again\n");
     }
 
     @Test
