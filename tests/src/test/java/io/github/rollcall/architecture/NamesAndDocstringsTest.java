@@ -7,6 +7,7 @@ import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.ModifiersTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.TreePathScanner;
+import io.github.rollcall.compatibility.LibraryApi;
 import io.github.rollcall.harness.Library;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -44,9 +45,14 @@ class NamesAndDocstringsTest {
                         undocumented.add(source.unit().getSourceFile().getName() + " " + name);
                     }
                 }
-            }.scan(source.unit(), !source.unit().getPackageName().toString().contains(".internal"));
+            }.scan(source.unit(), LibraryApi.has(typeOf(source)));
         }
         assertThat(undocumented).isEmpty();
+    }
+
+    private static String typeOf(Parsed source) {
+        String file = source.unit().getSourceFile().getName();
+        return source.unit().getPackageName() + "." + file.replaceAll(".*/|\\.java$", "");
     }
 
     private static boolean overrides(MethodTree method) {

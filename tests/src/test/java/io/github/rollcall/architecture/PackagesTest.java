@@ -208,11 +208,20 @@ class PackagesTest {
                 "elbpresence",
                 "script",
                 "lbmanager.internal",
-                "containers.internal",
+                "containers.discovery",
+                "containers.publish",
+                "containers.replica",
+                "containers.deploy",
+                "containers.check",
+                "containers.status",
                 "clustercron.internal.election",
-                "etcdcluster.internal",
-                "etcdcluster.backup.internal",
-                "etcdcluster.upkeep.internal"
+                "etcdcluster.snapshot",
+                "etcdcluster.history",
+                "etcdcluster.observe",
+                "etcdcluster.decide",
+                "etcdcluster.start",
+                "etcdcluster.health",
+                "etcdcluster.watch"
             })
     void rulesDoNotReadTheSystemClock(String name) {
         assertThat(LIBRARY)
