@@ -161,7 +161,7 @@ class PackagesTest {
                 "script.Rollcall",
                 "lbmanager.api",
                 "script.internal",
-                "clustercron.internal.election",
+                "clustercron.election",
                 "membership.internal",
                 "lbmanager.internal.check",
                 "etcdcluster");
@@ -214,7 +214,7 @@ class PackagesTest {
                 "containers.deploy",
                 "containers.check",
                 "containers.status",
-                "clustercron.internal.election",
+                "clustercron.election",
                 "etcdcluster.snapshot",
                 "etcdcluster.history",
                 "etcdcluster.observe",

@@ -3,11 +3,11 @@ package io.github.rollcall.clustercron;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.aws.internal.s3.S3Options;
-import io.github.rollcall.clustercron.internal.jobs.JobStore;
-import io.github.rollcall.clustercron.internal.jobs.RunIdentity;
-import io.github.rollcall.clustercron.internal.run.Slot;
-import io.github.rollcall.clustercron.internal.run.SlotLength;
-import io.github.rollcall.clustercron.internal.stores.EtcdJobStore;
+import io.github.rollcall.clustercron.coordination.JobStore;
+import io.github.rollcall.clustercron.history.RunIdentity;
+import io.github.rollcall.clustercron.slot.Slot;
+import io.github.rollcall.clustercron.slot.SlotLength;
+import io.github.rollcall.clustercron.store.EtcdJobStore;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.harness.EtcdProxy;
 import io.github.rollcall.harness.EtcdServer;

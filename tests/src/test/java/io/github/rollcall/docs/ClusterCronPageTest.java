@@ -2,7 +2,7 @@ package io.github.rollcall.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.clustercron.internal.jobs.JobMetrics;
+import io.github.rollcall.clustercron.history.JobMetrics;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.aws.ScalingGroup;

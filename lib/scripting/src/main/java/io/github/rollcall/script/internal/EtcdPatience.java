@@ -1,6 +1,6 @@
 package io.github.rollcall.script.internal;
 
-import io.github.rollcall.clustercron.internal.jobs.JobStore;
+import io.github.rollcall.clustercron.coordination.JobStore;
 import io.github.rollcall.etcd.EtcdTransaction;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;

@@ -1,16 +1,16 @@
 package io.github.rollcall.clustercron;
 
-import io.github.rollcall.clustercron.internal.jobs.Expectation;
-import io.github.rollcall.clustercron.internal.jobs.JobPlan;
-import io.github.rollcall.clustercron.internal.jobs.Recording;
-import io.github.rollcall.clustercron.internal.run.CommandSettings;
-import io.github.rollcall.clustercron.internal.run.CommandSettings.Feature;
-import io.github.rollcall.clustercron.internal.run.JobCommand;
-import io.github.rollcall.clustercron.internal.run.Ping;
-import io.github.rollcall.clustercron.internal.run.PingUrl;
-import io.github.rollcall.clustercron.internal.run.RunListener;
-import io.github.rollcall.clustercron.internal.run.Slot;
-import io.github.rollcall.clustercron.internal.run.SlotLength;
+import io.github.rollcall.clustercron.command.CommandSettings;
+import io.github.rollcall.clustercron.command.CommandSettings.Feature;
+import io.github.rollcall.clustercron.command.JobCommand;
+import io.github.rollcall.clustercron.coordination.JobPlan;
+import io.github.rollcall.clustercron.history.Expectation;
+import io.github.rollcall.clustercron.history.Recording;
+import io.github.rollcall.clustercron.ping.Ping;
+import io.github.rollcall.clustercron.ping.PingUrl;
+import io.github.rollcall.clustercron.ping.RunListener;
+import io.github.rollcall.clustercron.slot.Slot;
+import io.github.rollcall.clustercron.slot.SlotLength;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;

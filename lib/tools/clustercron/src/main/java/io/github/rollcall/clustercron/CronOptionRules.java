@@ -1,10 +1,10 @@
 package io.github.rollcall.clustercron;
 
-import io.github.rollcall.clustercron.internal.election.Fleet;
-import io.github.rollcall.clustercron.internal.jobs.Expectation;
-import io.github.rollcall.clustercron.internal.jobs.JobNames;
-import io.github.rollcall.clustercron.internal.run.DurationText;
-import io.github.rollcall.clustercron.internal.run.Grace;
+import io.github.rollcall.clustercron.election.Fleet;
+import io.github.rollcall.clustercron.history.Expectation;
+import io.github.rollcall.clustercron.history.JobNames;
+import io.github.rollcall.clustercron.slot.DurationText;
+import io.github.rollcall.clustercron.slot.Grace;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;

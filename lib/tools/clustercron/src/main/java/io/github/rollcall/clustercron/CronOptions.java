@@ -1,12 +1,12 @@
 package io.github.rollcall.clustercron;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.clustercron.internal.election.Fleet;
-import io.github.rollcall.clustercron.internal.election.FleetReader;
-import io.github.rollcall.clustercron.internal.jobs.Expectation;
-import io.github.rollcall.clustercron.internal.run.Grace;
-import io.github.rollcall.clustercron.internal.run.JobCommand;
-import io.github.rollcall.clustercron.internal.run.SlotLength;
+import io.github.rollcall.clustercron.command.JobCommand;
+import io.github.rollcall.clustercron.election.Fleet;
+import io.github.rollcall.clustercron.election.FleetReader;
+import io.github.rollcall.clustercron.history.Expectation;
+import io.github.rollcall.clustercron.slot.Grace;
+import io.github.rollcall.clustercron.slot.SlotLength;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.Durations;

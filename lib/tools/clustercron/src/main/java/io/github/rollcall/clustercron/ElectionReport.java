@@ -2,7 +2,7 @@ package io.github.rollcall.clustercron;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.github.rollcall.clustercron.internal.jobs.JobReport;
+import io.github.rollcall.clustercron.history.JobReport;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.TextTable;
 import org.jspecify.annotations.NullMarked;

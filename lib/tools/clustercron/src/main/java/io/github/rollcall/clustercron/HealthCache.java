@@ -2,8 +2,8 @@ package io.github.rollcall.clustercron;
 
 import com.google.gson.Gson;
 import com.google.gson.reflect.TypeToken;
-import io.github.rollcall.clustercron.internal.election.CacheSettings;
-import io.github.rollcall.clustercron.internal.election.FileTrust;
+import io.github.rollcall.clustercron.election.CacheSettings;
+import io.github.rollcall.clustercron.election.FileTrust;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;

@@ -1,12 +1,12 @@
 package io.github.rollcall.clustercron;
 
-import io.github.rollcall.clustercron.internal.jobs.Job;
-import io.github.rollcall.clustercron.internal.jobs.JobMetrics;
-import io.github.rollcall.clustercron.internal.jobs.JobNames;
-import io.github.rollcall.clustercron.internal.jobs.JobReport;
-import io.github.rollcall.clustercron.internal.jobs.JobStore;
-import io.github.rollcall.clustercron.internal.jobs.RunRecord;
-import io.github.rollcall.clustercron.internal.jobs.StoredJson;
+import io.github.rollcall.clustercron.coordination.JobStore;
+import io.github.rollcall.clustercron.history.Job;
+import io.github.rollcall.clustercron.history.JobMetrics;
+import io.github.rollcall.clustercron.history.JobNames;
+import io.github.rollcall.clustercron.history.JobReport;
+import io.github.rollcall.clustercron.history.RunRecord;
+import io.github.rollcall.clustercron.history.StoredJson;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;

@@ -2,8 +2,8 @@ package io.github.rollcall.clustercron;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.S3Options;
-import io.github.rollcall.clustercron.internal.jobs.JobStore;
-import io.github.rollcall.clustercron.internal.stores.StoreChoice;
+import io.github.rollcall.clustercron.coordination.JobStore;
+import io.github.rollcall.clustercron.store.StoreChoice;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.internal.EtcdChecks;
 import io.github.rollcall.etcd.internal.EtcdRefusal;

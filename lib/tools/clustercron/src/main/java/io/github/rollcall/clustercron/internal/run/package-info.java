@@ -1,2 +1,0 @@
-/** One run of a job on this node: its slot, its command, its processes and its pings. */
-package io.github.rollcall.clustercron.internal.run;

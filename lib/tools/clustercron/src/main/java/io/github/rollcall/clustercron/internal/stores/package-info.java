@@ -1,2 +1,0 @@
-/** Keeps slots, locks, history and pauses in etcd or in S3. */
-package io.github.rollcall.clustercron.internal.stores;
