@@ -13,7 +13,10 @@
  *       {@code RunRulesTest}, and {@code SlotCampaignTest} with a second actor.
  *   <li>Which store holds the jobs, and what depends on its kind: {@code StoreChoice}. Tested by {@code CronCheckTest},
  *       {@code S3StoreTest}.
- *   <li>Every version derives the same name for a job: {@code CronJob}. Tested by {@code CronJobTest}.
+ *   <li>A standby takes no slot while an earlier run is going: {@code CoordinatedRun}. Tested by {@code StoreRulesTest}.
+ *   <li>A lock is taken over only after it has expired by the store's clock: {@code OverlapLock}, {@code S3Lock}. Tested by
+ *       {@code OverlapRulesTest}, {@code S3LockCampaignTest}.
+ *   <li>Whether a shell runs the command, and which lines are refused: {@code JobCommand}. Tested by {@code JobCommandTest}.
  *   <li>To which slot a start belongs, and how late it may be: {@code Slot}, {@code CronSlot}. Tested by {@code TimeZoneTest},
  *       {@code CommandRunnerTest}.
  *   <li>A run without heartbeats is lost: {@code Heartbeat}, {@code RunReporter}. Tested by {@code StoreRulesTest}.

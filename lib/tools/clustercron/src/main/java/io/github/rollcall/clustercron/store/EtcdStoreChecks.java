@@ -12,13 +12,13 @@ import org.jspecify.annotations.NullMarked;
 
 /** Checks the access to the keys of one job. */
 @NullMarked
-public final class EtcdStoreChecks {
+final class EtcdStoreChecks {
     private static final String PAUSE = "pause";
 
     private EtcdStoreChecks() {}
 
     /** Adds the rows. The probe keys have leases, and names that no slot, lock or run can have. */
-    public static void add(Checklist list, Fact<EtcdConnection> etcd, JobPlan plan) {
+    static void add(Checklist list, Fact<EtcdConnection> etcd, JobPlan plan) {
         if (plan.slot().isPresent()) {
             String slots = "/clustercron/" + plan.job() + "/";
             EtcdChecks.read(list, etcd, slots);

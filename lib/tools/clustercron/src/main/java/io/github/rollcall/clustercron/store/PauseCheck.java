@@ -6,11 +6,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Reports whether a job is paused, for {@code --check}. */
 @NullMarked
-public final class PauseCheck {
+final class PauseCheck {
     private PauseCheck() {}
 
     /** Returns the finding for a pause that could be read. */
-    public static Finding of(String job, boolean isPaused) {
+    static Finding of(String job, boolean isPaused) {
         return isPaused
                 ? Finding.warning(
                         Printable.quote(job) + " is paused, so no node runs it",

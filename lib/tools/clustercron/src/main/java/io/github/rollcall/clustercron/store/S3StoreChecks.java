@@ -23,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
  * It creates no object that it may not delete.
  */
 @NullMarked
-public final class S3StoreChecks {
+final class S3StoreChecks {
     /** No object has this ETag, so a request with it changes nothing. */
     private static final String WRONG_ETAG = "\"00000000000000000000000000000000\"";
 
@@ -45,7 +45,7 @@ public final class S3StoreChecks {
     }
 
     /** Adds the rows. */
-    public static void add(Checklist list, Fact<AwsClients> aws, S3StoreSettings settings, JobPlan plan) {
+    static void add(Checklist list, Fact<AwsClients> aws, S3StoreSettings settings, JobPlan plan) {
         String job = plan.job();
         Fact<AwsClients> accepted = settings.guard().needsListing()
                 ? aws.after(

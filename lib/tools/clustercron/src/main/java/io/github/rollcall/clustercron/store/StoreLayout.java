@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The keys of the objects of a job store in S3. */
 @NullMarked
-public record StoreLayout(S3Location location) {
+record StoreLayout(S3Location location) {
     String bucket() {
         return location.bucket();
     }
