@@ -54,7 +54,8 @@ public record UnitFile(String text) {
                 .orElseThrow();
     }
 
-    private Stream<List<String>> lines(String setting) {
+    /** Returns the words of each line with this setting. */
+    public Stream<List<String>> lines(String setting) {
         return text.replace("\\\n", " ")
                 .lines()
                 .filter(line -> line.startsWith(setting + "="))

@@ -6,7 +6,7 @@
  * <ul>
  *   <li>{@code --check} changes nothing and agrees with the run: {@code Checklist}, {@code Permission}. Tested by
  *       {@code CheckAgreement}, for each tool.
- *   <li>Which mistakes in a unit {@code --check-unit} reports: {@code UnitFile}, {@code SettingsFile}, {@code RelatedUnits}.
+ *   <li>Which mistakes in a unit {@code --check-unit} reports: {@code UnitCheck}, {@code IgnoredLines}, {@code SettingsFile}, {@code RelatedUnits}.
  *       Tested by {@code UnitMistakesTest}, {@code CheckUnitBootTest}.
  * </ul>
  */

@@ -16,18 +16,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how {@code --check-unit} reads a unit. {@code CheckUnitBootTest} runs it under systemd. */
+/** Tests how {@code --check-unit} derives its command from a unit. {@code CheckUnitBootTest} runs it under systemd. */
 class UnitCommandTest {
-    private static UnitFile unit(String service) {
-        return new UnitFile("app@web-1.service", List.of())
-                .with(
-                        "app@.service",
-                        "[Unit]\nDescription=App\n[Service]\n" + service + "\n[Install]\nAlias=b.service\n");
+    private static LoadedUnit unit(String service) {
+        return ExampleUnits.of("app@web-1.service", service);
     }
 
-    private static List<List<String>> checks(UnitFile unit, String tool) {
-        return unit.values("ExecStart").stream()
-                .flatMap(line -> UnitCommand.withCheck(unit, line, tool).stream())
+    private static List<List<String>> checks(LoadedUnit unit, String tool) {
+        return unit.commands("ExecStart").stream()
+                .flatMap(command -> UnitCommand.withCheck(unit.name(), command, tool).stream())
                 .toList();
     }
 
@@ -36,8 +33,8 @@ class UnitCommandTest {
         try (Stream<Path> files = Files.list(ToolRunner.root().resolve("examples/systemd"))) {
             for (Path file :
                     files.filter(path -> path.toString().endsWith(".service")).toList()) {
-                UnitFile unit = new UnitFile(file.getFileName().toString().replace("@", "@app"), List.of())
-                        .with(file.toString(), Files.readString(file));
+                LoadedUnit unit =
+                        ExampleUnits.shipped(file.getFileName().toString().replace("@", "@app"), "");
                 assertThat(Stream.of("elb-presence", "lbmanager", "etcd-presence", "etcd-aws-cluster", "clustercron")
                                 .flatMap(tool -> checks(unit, tool).stream()))
                         .as("%s", file)
@@ -50,24 +47,9 @@ class UnitCommandTest {
     }
 
     @Test
-    void aDropInReplacesTheCommand() {
-        UnitFile unit = unit("ExecStart=/bin/tool old")
-                .with(
-                        "/etc/override.conf",
-                        "[Service]\nExecStart=\n"
-                                + "ExecStart=-/opt/tool --job=%i \\\n# a comment\n \"%I 100%%\" $OPTIONS -- server");
-
-        assertThat(checks(unit, "tool"))
-                .containsExactly(List.of(
-                        "/opt/tool", "--check", "--json", "--job=web-1", "web/1 100%", "$OPTIONS", "--", "server"));
-    }
-
-    @Test
-    void theDropInsAreListedAsSystemdQuotesThem() {
-        assertThat(UnitFile.dropInPaths("")).isEmpty();
-        assertThat(UnitFile.dropInPaths(
-                        "/a.d/a.conf.conf \"/a\\\\x2db.d/b \\\"\\$.conf\" \"/a.d/\\tc.conf\" /a.d/d.conf"))
-                .containsExactly("/a.d/a.conf.conf", "/a\\x2db.d/b \"$.conf", "/a.d/\tc.conf", "/a.d/d.conf");
+    void theArgumentsStayUnchanged() {
+        assertThat(checks(unit("ExecStart=-/opt/tool '100% a' $OPTIONS ; -- server"), "tool"))
+                .containsExactly(List.of("/opt/tool", "--check", "--json", "100% a", "$OPTIONS", ";", "--", "server"));
     }
 
     @Test
@@ -108,10 +90,7 @@ class UnitCommandTest {
                 "/bin/sh -c '/bin/tool > /etc/file'",
                 "/bin/sh -c 'A=1 reboot; /bin/tool'",
                 "/bin/sh -c 'test a || { reboot; }; /bin/tool'",
-                "+/bin/tool",
-                "/bin/tool %H",
-                "/bin/tool \\x41",
-                "/bin/tool ; /bin/reboot"
+                "+/bin/tool"
             })
     void aCommandThatCouldHaveAnEffectOrAnotherMeaningIsRefused(String command) {
         assertThatThrownBy(() -> checks(unit("ExecStart=" + command), "tool")).hasMessageContaining("does not support");
@@ -131,19 +110,32 @@ class UnitCommandTest {
 
     @Test
     void theCopyHasTheSandboxButNoCommandsAndNoSharedRuntimeFolder() {
-        UnitFile unit = unit(
-                "Type=notify\nExecStopPost=/bin/deregister\nRestart=always\nRuntimeDirectory=app-%i\nDynamicUser=yes\n"
-                        + "Environment=A=%i \"B=c d\"\nEnvironmentFile=-/etc/default/%p\nProtectSystem=strict");
+        LoadedUnit unit = ExampleUnits.with(
+                unit("ExecStopPost=/bin/deregister\nEnvironment=A=%i \"B=c d\"\nEnvironmentFile=-/etc/default/app"),
+                Map.of(
+                        "Type", "notify",
+                        "Restart", "always",
+                        "RuntimeDirectory", List.of("app"),
+                        "DynamicUser", true,
+                        "PrivateNetwork", false,
+                        "User", "app",
+                        "Group", "",
+                        "ProtectSystem", "strict"));
 
-        assertThat(UnitCopy.properties(unit, Map.of("User", "app", "Group", "")))
-                .containsExactly(
-                        "User=app",
-                        "Environment=\"RUNTIME_DIRECTORY=/run/app-web-1\"",
-                        "DynamicUser=yes",
-                        "Environment=\"A=web-1\" \"B=c d\"",
-                        "EnvironmentFile=-/etc/default/app",
-                        "ProtectSystem=strict",
-                        "TemporaryFileSystem=\"/run/app-web-1:mode=1777\"");
+        assertThat(new UnitCopy(unit, "copy").run(List.of("tool")))
+                .endsWith(
+                        "--description=Check of app@web-1.service",
+                        "--property=DynamicUser=yes",
+                        "--property=User=app",
+                        "--property=ProtectSystem=strict",
+                        "--property=EnvironmentFile=-/etc/default/app",
+                        "--property=TemporaryFileSystem=\"/run/app:mode=1777\"",
+                        "--setenv=RUNTIME_DIRECTORY=/run/app",
+                        "--setenv=A=web-1",
+                        "--setenv=B=c d",
+                        "--setenv=ROLLCALL_CHECKED_UNIT=NOT_SERVING",
+                        "--",
+                        "tool");
     }
 
     @ParameterizedTest

@@ -31,40 +31,46 @@ class UnitMistakesTest implements Systemd {
     private final Map<String, Map<String, String>> shown = new HashMap<>();
     private String installedDropIn = "";
 
-    private static UnitFile example(String name, String dropIn) {
-        try {
-            String text =
-                    Files.readString(ToolRunner.root().resolve("examples/systemd/" + name.replaceFirst("@\\w+", "@")));
-            return new UnitFile(name, List.of())
-                    .with(name, text)
-                    .with(
-                            "/etc/systemd/system/" + name + ".d/override.conf",
-                            dropIn.replaceAll("(?<![| ])\\|(?!\\|)", "\n"));
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+    private String verified = "";
+
+    private static LoadedUnit example(String name, String dropIn) {
+        return ExampleUnits.shipped(name, dropIn.replaceAll("(?<![| ])\\|(?!\\|)", "\n"));
+    }
+
+    /** Returns a shipped unit with {@link #installedDropIn}, or another unit. Either has its properties from {@link #shown}. */
+    @Override
+    public LoadedUnit unit(String name) {
+        boolean isShipped = name.matches("(elb-|lbmanager|etcd-|server-|clustercron).*service");
+        Map<String, Object> properties = new HashMap<>();
+        properties.put("TimersCalendar", List.of(List.of("OnCalendar", "*-*-* 06:00:00", 0)));
+        shown.getOrDefault(name, isShipped ? Map.of() : Map.of("LoadState", "not-found"))
+                .forEach((key, value) -> {
+                    List<String> words = value.isEmpty() ? List.of() : List.of(value.split(" ", -1));
+                    if (key.startsWith("Exec")) {
+                        properties.put(key + "Ex", words.isEmpty() ? words : List.of(ExampleUnits.command(words)));
+                    } else {
+                        properties.put(key, key.matches("Before|After|Wants|\\w+edBy") ? words : value);
+                    }
+                });
+        return ExampleUnits.with(isShipped ? example(name, installedDropIn) : ExampleUnits.of(name, ""), properties);
     }
 
     @Override
-    public Map<String, String> show(String unit, String properties) {
-        Map<String, String> requested = new HashMap<>(shown.getOrDefault(unit, Map.of("LoadState", "not-found")));
-        requested.keySet().retainAll(List.of(properties.split(",", -1)));
-        return requested;
+    public List<LoadedUnit> activeServices() {
+        return shown.keySet().stream()
+                .map(this::unit)
+                .filter(unit -> unit.text("ActiveState").equals("active"))
+                .toList();
     }
 
     @Override
-    public List<Map<String, String>> showServices(String properties) {
-        return shown.keySet().stream().map(unit -> show(unit, properties)).toList();
+    public String verify(String name) {
+        return verified;
     }
 
     @Override
-    public UnitFile read(String unit) {
-        return example(unit, installedDropIn);
-    }
-
-    @Override
-    public boolean isCalendar(String value) {
-        return value.startsWith("*-");
+    public boolean hasWatchdog(String name) {
+        return !unit(name).text("WatchdogSec").matches("0?");
     }
 
     @ParameterizedTest
@@ -104,7 +110,7 @@ class UnitMistakesTest implements Systemd {
         shown.put(waiting, Map.of("Before", harmless));
         assertThat(related.heldServices()).isEmpty();
 
-        shown.put(waiting, Map.of("Before", harmless + " app.service \"a\\\\x2db.service\""));
+        shown.put(waiting, Map.of("Before", harmless + " app.service a\\x2db.service"));
         assertThat(related.heldServices()).singleElement().satisfies(row -> {
             assertThat(row.finding().result()).hasToString("warning");
             assertThat(row.finding().detail()).contains("stay down").endsWith(": a\\x2db.service, app.service");
@@ -129,7 +135,7 @@ class UnitMistakesTest implements Systemd {
         ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("elb-presence")).getCommandSpec());
 
         Report report =
-                UnitCheck.of(unit, tool, this, (command, errors) -> new UnitCheck.Output(0, output(command, options)));
+                UnitCheck.of(unit, tool, this, (command, errors) -> new Runner.Output(0, output(command, options)));
 
         assertThat(report.rows()).extracting(Report.Row::check).containsExactly(checks.split(", ", -1));
         assertThat(report.exit()).isZero();
@@ -139,11 +145,11 @@ class UnitMistakesTest implements Systemd {
     @CsvSource({
         "-- nginx, KillMode=, set KillMode=mixed with",
         "-- nginx, KillMode=none, set KillMode=process with",
-        "-- nginx, KillSignal=SIGQUIT, set KillSignal=SIGTERM with",
-        "-- nginx, RestartKillSignal=HUP, set RestartKillSignal=SIGTERM with",
+        "-- nginx, KillSignal=3, set KillSignal=SIGTERM with",
+        "-- nginx, RestartKillSignal=1, set RestartKillSignal=SIGTERM with",
         "-- nginx, KillMode=control-group|KillSignal=3, set KillMode=mixed and KillSignal=SIGTERM with",
-        "-- nginx, KillMode=process|KillSignal=SIGINT, ''",
-        "-- nginx, KillSignal=QUIT|KillSignal=15, ''",
+        "-- nginx, KillMode=process|KillSignal=2, ''",
+        "-- nginx, KillSignal=15, ''",
         "--soft-drain, KillMode=, ''"
     })
     void aStopThatDefeatsTheDrainOfACommandIsAWarning(String options, String settings, String remedy) {
@@ -153,7 +159,7 @@ class UnitMistakesTest implements Systemd {
         ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("elb-presence")).getCommandSpec());
 
         Report report =
-                UnitCheck.of(unit, tool, this, (command, errors) -> new UnitCheck.Output(0, output(command, options)));
+                UnitCheck.of(unit, tool, this, (command, errors) -> new Runner.Output(0, output(command, options)));
 
         assertThat(report.rows())
                 .filteredOn(row -> row.check().equals("stop signal"))
@@ -185,7 +191,7 @@ class UnitMistakesTest implements Systemd {
         ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("elb-presence")).getCommandSpec());
 
         Report report =
-                UnitCheck.of(unit, tool, this, (command, errors) -> new UnitCheck.Output(0, output(command, options)));
+                UnitCheck.of(unit, tool, this, (command, errors) -> new Runner.Output(0, output(command, options)));
 
         assertThat(report.rows())
                 .filteredOn(row -> row.finding().remedy().contains("elb-presence@"))
@@ -235,7 +241,7 @@ class UnitMistakesTest implements Systemd {
         ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("etcd-presence")).getCommandSpec());
 
         Report report = UnitCheck.of(
-                unit, tool, this, (command, errors) -> new UnitCheck.Output(0, output(command, "--linger " + linger)));
+                unit, tool, this, (command, errors) -> new Runner.Output(0, output(command, "--linger " + linger)));
 
         assertThat(report.rows())
                 .filteredOn(row -> row.check().equals("shutdown order"))
@@ -264,7 +270,7 @@ class UnitMistakesTest implements Systemd {
         ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("etcd-presence")).getCommandSpec());
 
         Report report = UnitCheck.of(
-                unit, tool, this, (command, errors) -> new UnitCheck.Output(0, output(command, "--linger 30s")));
+                unit, tool, this, (command, errors) -> new Runner.Output(0, output(command, "--linger 30s")));
 
         assertThat(report.rows())
                 .filteredOn(row -> row.check().equals("shutdown order"))
@@ -275,16 +281,13 @@ class UnitMistakesTest implements Systemd {
 
     /** Returns what a command prints for {@code elb-presence@} with these options. */
     private static String output(List<String> command, String options) {
-        if (command.contains("timespan")) {
-            return command.contains("0") ? "us: 0\n" : "us: 160000000\n";
-        }
         return String.join(" ", command).contains("--check")
                 ? new Report(List.of(new Report.Row("region", Finding.ok("us-east-1")))).json()
                 : "elb-presence --drain-timeout 60s " + options + "\n";
     }
 
     private List<String> related(String service) {
-        return new RelatedUnits(this, example(service, ""))
+        return new RelatedUnits(this, unit(service))
                 .rows().stream()
                         .map(row -> row.check() + " " + row.finding().result() + ": "
                                 + row.finding().detail())
@@ -293,27 +296,6 @@ class UnitMistakesTest implements Systemd {
 
     private static List<String> problems(String unit, String text) {
         return SettingsFile.problems(example(unit, ""), text.replace('|', '\n'));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "[service]|", "[Unit]|"})
-    void aSettingOutsideItsSectionIsNotApplied(String header) {
-        UnitFile unit = example(SERVICE, header + "Environment=PASSWORD=secret");
-
-        assertThat(unit.values("Environment")).isEmpty();
-        assertThat(unit.ignoredSettings().orElseThrow().detail())
-                .contains("Environment= in /etc/systemd/system/" + SERVICE + ".d/override.conf")
-                .doesNotContain("secret");
-    }
-
-    @Test
-    void aCorrectDropInCausesNoWarning() {
-        UnitFile unit = example(
-                "elb-presence@app.service",
-                "[Unit]|After=a.service|[X-Mine]|User=a|[Service]|# /etc/nginx/conf.d/app.conf|Environment=A=b \\");
-
-        assertThat(unit.values("Environment")).endsWith("A=b");
-        assertThat(unit.ignoredSettings()).isEmpty();
     }
 
     @ParameterizedTest
@@ -359,11 +341,11 @@ class UnitMistakesTest implements Systemd {
     @CsvSource({
         "elb-presence@app.service, ROLLCALL_DRAIN_TIMEOUT",
         "server-with-presence.service, ROLLCALL_OPTIONS",
-        "lbmanager.service, ROLLCALL_OPTIONS",
+        "lbmanager.service, ROLLCALL_HTTP",
         "etcd-watch.service, ROLLCALL_HTTP"
     })
     void aVariableHasNoEffectOnAReplacedCommand(String unit, String variable) {
-        UnitFile replaced = example(unit, "[Service]|ExecStart=|ExecStart=/bin/tool");
+        LoadedUnit replaced = example(unit, "[Service]|ExecStart=|ExecStart=/bin/tool");
 
         assertThat(problems(unit, variable + "=1")).isEmpty();
         assertThat(SettingsFile.problems(replaced, variable + "=1"))
@@ -436,17 +418,17 @@ class UnitMistakesTest implements Systemd {
     @CsvSource(
             delimiter = '>',
             value = {
-                "loaded enabled active no > '' > ok > active for *-*-* *:00:00 UTC",
-                "loaded disabled inactive no > '' > warning > not enabled",
-                "loaded enabled inactive no > '' > warning > not started",
-                "masked masked inactive no > '' > warning > masked",
-                "loaded enabled active no > [Timer]|OnCalendar=0 6 * * * > failed > OnCalendar=0 6 * * *",
-                "bad-setting disabled inactive no > [Timer]|OnCalendar=|OnCalendar=0 6 * * * > failed > OnCalendar=0 6",
-                "bad-setting enabled inactive no > [Timer]|OnCalendar= > failed > bad-setting",
-                "bad-setting enabled inactive yes > [Timer]|OnCalendar=*-*-* 06:00 > warning > earlier version",
-                "loaded enabled active no > OnCalendar=*-*-* 06:00 > warning > ignores OnCalendar="
+                "loaded enabled active false > '' > ok > active for *-*-* 06:00:00",
+                "loaded disabled inactive false > '' > warning > not enabled",
+                "loaded enabled inactive false > '' > warning > not started",
+                "masked masked inactive false > '' > warning > masked",
+                "loaded enabled active false > Failed to parse calendar specification, ignoring: 0 6 * * * > failed > OnCalendar=0 6 * * *",
+                "bad-setting disabled inactive false > Failed to parse calendar specification, ignoring: 0 6 > failed > OnCalendar=0 6",
+                "bad-setting enabled inactive false > '' > failed > bad-setting",
+                "bad-setting enabled inactive true > '' > not checked > has not loaded the changes",
+                "loaded enabled active false > Assignment outside of section. Ignoring. > warning > ignores line 1 of"
             })
-    void theTimerIsChecked(String states, String dropIn, String result, String detail) {
+    void theTimerIsChecked(String states, String message, String result, String detail) {
         String[] state = states.split(" ", -1);
         shown.put(
                 TIMER,
@@ -459,13 +441,42 @@ class UnitMistakesTest implements Systemd {
                         state[2],
                         "NeedDaemonReload",
                         state[3]));
-        installedDropIn = dropIn;
+        verified = "/" + TIMER + ":1: " + message;
 
         assertThat(related(SERVICE))
                 .singleElement()
                 .asString()
                 .startsWith("timer " + result)
                 .contains(detail);
+    }
+
+    @Test
+    void aUnitWithUnloadedChangesIsNotChecked() {
+        shown.put("lbmanager.service", Map.of("NeedDaemonReload", "true"));
+
+        Report report = UnitCheck.of("lbmanager.service", lbmanager(), this, (command, errors) -> {
+            throw new AssertionError(command);
+        });
+
+        assertThat(report.exit()).isEqualTo(69);
+        assertThat(report.table()).contains("was not checked", "systemctl daemon-reload");
+    }
+
+    /** The exit code 78 would make the installer refuse a restart. */
+    @ParameterizedTest
+    @CsvSource({"1, 69", "0, 78"})
+    void aCopyThatSystemdRefusesIsNoMistakeInTheUnit(int exitOfTrue, int exit) {
+        Report report = UnitCheck.of(
+                "lbmanager.service",
+                lbmanager(),
+                this,
+                (command, errors) -> new Runner.Output(command.contains("/bin/true") ? exitOfTrue : 1, ""));
+
+        assertThat(report.exit()).isEqualTo(exit);
+    }
+
+    private static ToolDefaults lbmanager() {
+        return new ToolDefaults(new CommandLine(InProcess.tool("lbmanager")).getCommandSpec());
     }
 
     @Test
@@ -505,7 +516,7 @@ class UnitMistakesTest implements Systemd {
     }
 
     private String remedy(String unit) {
-        return new RelatedUnits(this, example(unit, "")).rows().get(0).finding().remedy();
+        return new RelatedUnits(this, unit(unit)).rows().get(0).finding().remedy();
     }
 
     @ParameterizedTest
@@ -583,12 +594,12 @@ class UnitMistakesTest implements Systemd {
             shown.put(
                     name, Map.of("LoadState", "loaded", "ActiveState", state, "Result", result, "StatusText", status));
         }
-        ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("lbmanager")).getCommandSpec());
+        ToolDefaults tool = lbmanager();
         List<String> arguments = new ArrayList<>();
 
         Report report = UnitCheck.of(unit, tool, this, (command, errors) -> {
             arguments.addAll(command);
-            return new UnitCheck.Output(0, output(command, ""));
+            return new Runner.Output(0, output(command, ""));
         });
 
         assertThat(report.rows())
@@ -604,10 +615,9 @@ class UnitMistakesTest implements Systemd {
     void aSubcommandWithoutACheckIsNoUsageError(String line, int exit) {
         installedDropIn = "[Service]|EnvironmentFile=|ExecStart=|ExecStart=" + line;
         shown.put("lbmanager.service", Map.of("LoadState", "loaded"));
-        ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("lbmanager")).getCommandSpec());
+        ToolDefaults tool = lbmanager();
 
-        Report report =
-                UnitCheck.of("lbmanager.service", tool, this, (command, errors) -> new UnitCheck.Output(64, ""));
+        Report report = UnitCheck.of("lbmanager.service", tool, this, (command, errors) -> new Runner.Output(64, ""));
 
         assertThat(report.exit()).isEqualTo(exit);
     }
@@ -625,15 +635,15 @@ class UnitMistakesTest implements Systemd {
     void aUsageErrorMeansThatTheUnitCannotStart(String settings, int exit) {
         installedDropIn = "[Service]|EnvironmentFile=|" + settings;
         shown.put("lbmanager.service", Map.of("LoadState", "loaded"));
-        ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("lbmanager")).getCommandSpec());
+        ToolDefaults tool = lbmanager();
 
         Report report = UnitCheck.of(
                 "lbmanager.service",
                 tool,
                 this,
                 (command, errors) -> command.contains("--rejected")
-                        ? new UnitCheck.Output(64, "")
-                        : new UnitCheck.Output(0, output(command, "")));
+                        ? new Runner.Output(64, "")
+                        : new Runner.Output(0, output(command, "")));
 
         assertThat(report.exit()).isEqualTo(exit);
     }

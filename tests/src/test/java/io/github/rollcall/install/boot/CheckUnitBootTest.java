@@ -10,9 +10,12 @@ import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -38,6 +41,49 @@ class CheckUnitBootTest extends BootScene {
     private static final String SERVICES =
             "systemctl show -p MainPID,NRestarts,ActiveState etcd-in-group elb-presence@app app;"
                     + " stat -c '%n %i %u %g' /run/etcd/cluster /run/elb-presence-app /var/lib/private/elb-presence-app /var/lib/etcd";
+
+    private static final String ESCAPED = "'elb-presence@my\\x2dapp'";
+    private static final String DROP_IN = "/etc/systemd/system/elb-presence@.service.d/own.conf";
+
+    /** Replaces the tool, and records what its process sees. */
+    private static final String PROBE =
+            """
+            #!/bin/sh
+            exec >"$STATE_DIRECTORY/log" 2>&1
+            env | grep -E '^(PASSWORD|URL|HOST|STATE_DIRECTORY|RUNTIME_DIRECTORY)=' | sort
+            id; pwd; umask; ulimit -n; stat -Lc %a "$STATE_DIRECTORY"; cat "$KEY" "$CREDENTIALS_DIRECTORY/text"
+            grep -E '^(Cap|NoNewPrivs|Seccomp:)' /proc/self/status
+            ls /mnt /media /var/log; touch /srv/file /etc/file || true
+            """;
+
+    private static final String SANDBOX =
+            """
+            [Service]
+            Type=oneshot
+            RemainAfterExit=yes
+            ExecStart=
+            ExecStart=/opt/probe/elb-presence
+            Environment="URL=a%%2Fb" HOST=%H KEY=%d/key PASSWORD=it's
+            LoadCredential=key:/etc/hostname
+            SetCredential=text:x\\\\y
+            SupplementaryGroups=adm
+            AmbientCapabilities=CAP_NET_BIND_SERVICE
+            CapabilityBoundingSet=CAP_NET_BIND_SERVICE
+            WorkingDirectory=-/srv
+            UMask=0027
+            StateDirectoryMode=0750
+            LimitNOFILE=4000
+            MemoryMax=1G
+            ReadWritePaths=/srv "-/a b"
+            InaccessiblePaths=/var/log
+            BindReadOnlyPaths=/opt/probe:/mnt
+            TemporaryFileSystem=/media:ro
+            SystemCallFilter=@system-service
+            SystemCallErrorNumber=EPERM
+            SystemCallArchitectures=native
+            IPAddressDeny=10.0.0.0/8 fd00::/8
+            DeviceAllow=/dev/null rw
+            """;
 
     private final SoftAssertions softly = new SoftAssertions();
     private final Set<String> unchecked = new HashSet<>();
@@ -129,6 +175,66 @@ class CheckUnitBootTest extends BootScene {
         softly.assertAll();
     }
 
+    @Test
+    void theCheckRunsWhatSystemdHasLoaded() throws Exception {
+        String balancer = moto.classic();
+        guest = guest(moto.instance().instanceId()).env("AWS_METADATA_SERVICE_TIMEOUT", "20");
+        provideCommands(guest, Map.of("elb-presence", "ElbPresence"));
+        provideUnits(guest);
+        // systemd reads the name of an environment file as a pattern, so that name has no backslash.
+        guest.write("/etc/systemd/system/my\\x2dapp.service", "[Service]\nExecStart=sleep infinity\n")
+                .write("/etc/default/elb-presence-myx2dapp", "ELB_NAME=" + balancer + "\nOPTIONS=--aws-timeout 20s\n")
+                .program("/opt/probe/elb-presence", PROBE)
+                .boot();
+
+        Run ordinary = checkWith("[Service]\nNice=\n");
+        assertThat(ordinary.exit()).as("%s", ordinary).isZero();
+        assertThat(guest.sh("ls /var/lib/private")).isEqualTo("elb-presence-my\\x2dapp\n");
+
+        String replaced = "[Service]\nExecStart=\nExecStart=/usr/local/bin/elb-presence ";
+        for (String dropIn : List.of("\uFEFF" + replaced + "--wrong\n", replaced + "\\ \n--elb " + balancer + "\n")) {
+            Run check = checkWith(dropIn);
+            assertThat(check.exit()).as("%s", check).isEqualTo(64);
+        }
+
+        theCopyHasTheSettingsOfTheUnit();
+        saysWhyItCouldNotCheck();
+    }
+
+    private void theCopyHasTheSettingsOfTheUnit() {
+        checkWith(SANDBOX);
+        String log = "/var/lib/private/elb-presence-my*/log";
+        String ofCopy = guest.sh("cat " + log + "; rm " + log);
+        guest.sh("systemctl start " + ESCAPED);
+
+        assertThat(ofCopy).contains("URL=a%2Fb", "x\\y").isEqualTo(guest.sh("cat " + log));
+    }
+
+    private void saysWhyItCouldNotCheck() {
+        guest.sh("echo Nice=1 >>" + DROP_IN);
+        Run outdated = guest.run("elb-presence --check-unit " + ESCAPED);
+        assertThat(outdated.exit()).as("%s", outdated).isEqualTo(69);
+        assertThat(outdated.out()).contains("was not checked", "systemctl daemon-reload");
+
+        guest.sh("rm /usr/local/libexec/rollcall/elb-presence/watch-turn.sh");
+        Run incomplete = checkWith("");
+        assertThat(CheckReport.of(incomplete).row("unit scripts").result()).isEqualTo("failed");
+        assertThat(incomplete.err()).contains("watch-turn.sh is missing");
+
+        guest.sh("systemctl mask --now dbus.socket dbus.service");
+        Run withoutBus = guest.run("elb-presence --check-unit " + ESCAPED);
+        assertThat(withoutBus.exit()).as("%s", withoutBus).isEqualTo(69);
+        assertThat(withoutBus.err()).contains("--check-unit could not run");
+    }
+
+    private Run checkWith(String dropIn) {
+        guest.sh("mkdir -p $(dirname " + DROP_IN + "); echo "
+                + Base64.getEncoder().encodeToString(dropIn.getBytes(StandardCharsets.UTF_8)) + " | base64 -d >"
+                + DROP_IN
+                + "; systemctl daemon-reload");
+        return guest.run("elb-presence --check-unit " + ESCAPED + " --json");
+    }
+
     private void namesEachPathThatEtcdCannotWrite() {
         guest.sh(
                 """
@@ -162,7 +268,7 @@ class CheckUnitBootTest extends BootScene {
                 systemctl daemon-reload
                 """);
         Run slip = checkUnit("clustercron", "clustercron@slip");
-        expect(slip, "unit sections", "warning", "Environment= in /etc/systemd/system/clustercron@slip.service.d/");
+        expect(slip, "unit sections", "warning", "line 1 of /etc/systemd/system/clustercron@slip.service.d/");
         expect(slip, "settings file", "warning", "CLUSTERCRON_OPTIONS?); line 3 is ignored");
         expect(slip, "timer", "failed", "OnCalendar=0 6 * * *");
         expect(slip, "command", "failed", "exited with 64");
@@ -177,7 +283,7 @@ class CheckUnitBootTest extends BootScene {
                 systemctl enable --now clustercron@slip.timer
                 """);
         expect(checkUnit("clustercron", "clustercron@slip"), "timer", "ok", "is active for 2099-01-01");
-        // An edit is checked before systemd has loaded it.
+        // An invalid schedule is found before systemd has loaded it.
         guest.sh("echo OnCalendar=@daily >> /etc/systemd/system/clustercron@slip.timer.d/override.conf");
         expect(checkUnit("clustercron", "clustercron@slip"), "timer", "failed", "OnCalendar=@daily");
     }
@@ -213,7 +319,7 @@ class CheckUnitBootTest extends BootScene {
                 systemctl daemon-reload
                 """);
         Run server = checkUnit("elb-presence", "server-with-presence");
-        expect(server, "stop signal", "warning", "stops the command before the drain; KillSignal=SIGQUIT");
+        expect(server, "stop signal", "warning", "stops the command before the drain; KillSignal= is signal 3");
         guest.sh("rm -r /etc/systemd/system/server-with-presence.service.d; systemctl daemon-reload");
     }
 

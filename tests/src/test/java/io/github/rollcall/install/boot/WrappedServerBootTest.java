@@ -6,8 +6,8 @@ import io.github.rollcall.elbpresence.LaunchedServer;
 import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Runs real servers and their settings in {@code server-with-presence}. All steps share one guest. */
@@ -96,8 +96,10 @@ class WrappedServerBootTest extends BootScene {
         assertThat(check.exit()).as("%s", check).isZero();
         assertThat(CheckReport.of(check).row("stop timeout").detail()).startsWith("TimeoutStopSec is 90s");
         assertThat(CheckReport.of(check).row("unit values").detail())
-                .contains(List.of("TimeoutStopSec=", "LimitNOFILE=", "KillSignal=", "WatchdogSec=", SETTINGS))
-                .doesNotContain("Environment=", "ReadWritePaths=");
+                .contains(IntStream.rangeClosed(3, 8)
+                        .mapToObj(line -> "line " + line + " of " + SETTINGS)
+                        .toList())
+                .doesNotContain("line 2 ");
         assertThat(check.out()).doesNotContain("stop signal", "\"watchdog\"");
     }
 
@@ -124,10 +126,10 @@ class WrappedServerBootTest extends BootScene {
 
         assertThat(check.exit()).as("%s", check).isZero();
         assertThat(CheckReport.of(check).row("unit values").detail())
-                .contains("Restart= in " + SETTINGS, "Nice= in /etc/systemd/system/server-with-presence.service.d/z ")
-                .doesNotContain("ExecStart=");
+                .contains("line 2 of " + SETTINGS, "line 5 of /etc/systemd/system/server-with-presence.service.d/z ")
+                .doesNotContain("line 4 ");
         assertThat(deleted.exit()).as("%s", deleted).isEqualTo(69);
-        assertThat(deleted.err()).contains("systemctl daemon-reload");
+        assertThat(deleted.out()).contains("systemctl daemon-reload");
     }
 
     private void warnsAboutTheWatchdog() {

@@ -1,7 +1,5 @@
 package io.github.rollcall.check.internal;
 
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -11,9 +9,6 @@ import org.jspecify.annotations.NullMarked;
 /** Checks that a unit that runs containers keeps its containers running while etcd-presence lingers at shutdown. Pure. */
 @NullMarked
 final class ComposeOrderCheck {
-    /** The properties of {@code systemctl show} that {@link #of} reads. */
-    static final String PROPERTIES = "Id,ActiveState,MainPID,ExecStart,ExecStop,ExecStopPost,Before,After";
-
     private static final String DOCKER = "\\b(docker|podman)([-/]compose\\S*)? ([^;&|\\n]* )?";
     private static final Pattern STARTS = Pattern.compile(DOCKER + "(up|run|start)\\b");
     private static final Pattern STOPS =
@@ -26,19 +21,18 @@ final class ComposeOrderCheck {
      *
      * @param presence the full name of the unit that runs etcd-presence
      * @param later that unit, and the units that are ordered after it, directly or through other units
-     * @param other the properties of the other service
+     * @param other an active service
      */
-    static Optional<Finding> of(String presence, Set<String> later, Map<String, String> other) {
-        String name = other.getOrDefault("Id", "");
+    static Optional<Finding> of(String presence, Set<String> later, LoadedUnit other) {
+        String name = other.name();
         if (name.equals(presence)
-                || !"active".equals(other.get("ActiveState"))
                 || !stopsContainers(other)
-                || units(other, "Before").contains(presence)) {
+                || other.strings("Before").contains(presence)) {
             return Optional.empty();
         }
         // With one of these orders and the new one, systemd would break the cycle by not starting one of the units.
         String obstacles =
-                units(other, "After").stream().filter(later::contains).sorted().collect(Collectors.joining(" and "));
+                other.strings("After").stream().filter(later::contains).sorted().collect(Collectors.joining(" and "));
         String step = obstacles.isEmpty()
                 ? ", add"
                 : " and they can start before " + obstacles + ", remove its order after " + obstacles
@@ -51,15 +45,9 @@ final class ComposeOrderCheck {
     }
 
     /** Detached containers outlive their unit, unless a command stops them. */
-    private static boolean stopsContainers(Map<String, String> unit) {
-        boolean runsInForeground = !unit.getOrDefault("MainPID", "0").equals("0")
-                && STARTS.matcher(unit.getOrDefault("ExecStart", "")).find();
-        return runsInForeground
-                || STOPS.matcher(unit.getOrDefault("ExecStop", "")).find()
-                || STOPS.matcher(unit.getOrDefault("ExecStopPost", "")).find();
-    }
-
-    private static List<String> units(Map<String, String> unit, String property) {
-        return List.of(unit.getOrDefault(property, "").split(" ", -1));
+    private static boolean stopsContainers(LoadedUnit unit) {
+        boolean runsInForeground = unit.number("MainPID").orElse(0L) != 0
+                && unit.commandLines("ExecStart").anyMatch(STARTS.asPredicate());
+        return runsInForeground || unit.commandLines("ExecStop", "ExecStopPost").anyMatch(STOPS.asPredicate());
     }
 }

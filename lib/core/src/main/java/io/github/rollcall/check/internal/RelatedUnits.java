@@ -7,7 +7,6 @@ import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -16,20 +15,20 @@ import org.jspecify.annotations.NullMarked;
 
 /** Checks the timers that start a service, the services that it follows with {@code BindsTo=}, and those that it can hold back. */
 @NullMarked
-record RelatedUnits(Systemd systemd, UnitFile service) {
+record RelatedUnits(Systemd systemd, LoadedUnit service) {
     /** Every job has a timer, because it is a template. The job may be paused on purpose, or another unit or cron may start it. */
     private static final String IF_TIMER_IS_WANTED = "if the job should run on this timer's schedule, run systemctl ";
 
     /** Returns one row for each related unit that exists or is required. */
     List<Row> rows() {
         List<Row> rows = new ArrayList<>();
-        for (String name : service.dependencies("BindsTo")) {
+        for (String name : service.strings("BindsTo")) {
             if (name.endsWith(".service")) {
-                add(rows, "followed service", () -> Optional.of(followed(service.expand(name))));
-                add(rows, "restart policy", () -> restartPolicy(service.expand(name)));
+                add(rows, "followed service", () -> Optional.of(followed(name)));
+                add(rows, "restart policy", () -> restartPolicy(name));
             }
         }
-        List<String> timers = units(systemd.show(service.name(), "TriggeredBy"), "TriggeredBy")
+        List<String> timers = service.strings("TriggeredBy").stream()
                 .filter(name -> name.endsWith(".timer"))
                 .toList();
         // systemd does not keep a disabled timer loaded, so it is found by its name.
@@ -42,9 +41,9 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
     /** Returns a warning if systemd passes a socket to the service, whose tool runs a server. */
     List<Row> serverSocket() {
         List<Row> rows = new ArrayList<>();
-        add(rows, "server socket", () -> socket(systemd.show(service.name(), "TriggeredBy"))
+        add(rows, "server socket", () -> socket(service)
                 // The command does inherit the standard streams.
-                .filter(socket -> !service.last("StandardInput").matches("socket|fd(:.*)?"))
+                .filter(socket -> !service.text("StandardInput").matches("socket|fd"))
                 .map(socket -> Finding.warning(
                         "systemd passes " + socket + " to elb-presence, so the server does not get it",
                         StopSignalCheck.FOLLOW_THE_SERVER)));
@@ -54,9 +53,9 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
     /** Returns a warning for each service whose wait for a turn would keep other services down. */
     List<Row> heldServices() {
         List<Row> rows = new ArrayList<>();
-        Stream.concat(service.dependencies("BindsTo").stream(), Stream.of(service.name()))
+        Stream.concat(service.strings("BindsTo").stream(), Stream.of(service.name()))
                 .filter(name -> name.endsWith(".service"))
-                .forEach(name -> add(rows, "held services", () -> heldBy(service.expand(name))));
+                .forEach(name -> add(rows, "held services", () -> heldBy(name)));
         return rows;
     }
 
@@ -66,7 +65,7 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
         try {
             Set<String> later = new HashSet<>();
             addWithSuccessors(service.name(), later);
-            return systemd.showServices(ComposeOrderCheck.PROPERTIES).stream()
+            return systemd.activeServices().stream()
                     .flatMap(other -> ComposeOrderCheck.of(service.name(), later, other).stream())
                     .map(warning -> new Row(check, warning))
                     .toList();
@@ -77,12 +76,12 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
 
     private void addWithSuccessors(String name, Set<String> found) {
         if (found.add(name)) {
-            units(systemd.show(name, "Before"), "Before").forEach(next -> addWithSuccessors(next, found));
+            systemd.unit(name).strings("Before").forEach(next -> addWithSuccessors(next, found));
         }
     }
 
     private Optional<Finding> heldBy(String name) {
-        List<String> held = units(systemd.show(name, "Before"), "Before")
+        List<String> held = systemd.unit(name).strings("Before").stream()
                 .filter(unit -> unit.endsWith(".service") && !unit.equals(service.name()))
                 // These units are meant to be down while the service that they follow restarts.
                 .filter(unit -> !unit.matches("(elb-presence|lbmanager-announce)@.*"))
@@ -100,14 +99,8 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
     }
 
     private boolean isActiveDaemon(String name) {
-        Map<String, String> shown = systemd.show(name, "ActiveState,Type");
-        return "active".equals(shown.get("ActiveState")) && !"oneshot".equals(shown.get("Type"));
-    }
-
-    /** Returns the units that properties list. systemctl quotes a name that has a backslash. */
-    private Stream<String> units(Map<String, String> shown, String... properties) {
-        return Stream.of(properties)
-                .flatMap(key -> service.words(shown.getOrDefault(key, "").replace("%", "%%")).stream());
+        LoadedUnit other = systemd.unit(name);
+        return "active".equals(other.text("ActiveState")) && !"oneshot".equals(other.text("Type"));
     }
 
     private static void add(List<Row> rows, String check, Supplier<Optional<Finding>> finding) {
@@ -119,13 +112,12 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
     }
 
     private Finding followed(String name) {
-        Map<String, String> shown = systemd.show(
-                name, "LoadState,UnitFileState,TriggeredBy,WantedBy,RequiredBy," + UnitActivity.PROPERTIES);
-        String state = shown.getOrDefault("LoadState", "unknown");
+        LoadedUnit other = systemd.unit(name);
+        String state = other.text("LoadState");
         return switch (state) {
             case "loaded" ->
-                failure(name, shown)
-                        .or(() -> socketActivation(name, shown))
+                failure(name, other)
+                        .or(() -> socketActivation(name, other))
                         .orElseGet(() -> Finding.ok(name + " exists"));
             case "not-found" ->
                 Finding.failed(
@@ -140,8 +132,8 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
         };
     }
 
-    private static Optional<Finding> failure(String name, Map<String, String> shown) {
-        return UnitActivity.of(shown) == UnitActivity.FAILED
+    private static Optional<Finding> failure(String name, LoadedUnit other) {
+        return UnitActivity.of(other) == UnitActivity.FAILED
                 ? Optional.of(Finding.warning(
                         name
                                 + " has failed, which takes this host out of service, even if the server runs outside systemd",
@@ -150,15 +142,15 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
     }
 
     /** Warns if only a request starts the followed service, because a host that is out of service gets no request. */
-    private Optional<Finding> socketActivation(String name, Map<String, String> shown) {
-        String state = shown.getOrDefault("UnitFileState", "");
-        Optional<String> socket = socket(shown);
+    private Optional<Finding> socketActivation(String name, LoadedUnit other) {
+        String state = other.text("UnitFileState");
+        Optional<String> socket = socket(other);
         if (socket.isEmpty() || state.equals("enabled")) {
             return Optional.empty();
         }
         // Another unit may start either service at boot. Ours then starts the followed one, through BindsTo=.
-        boolean hasOtherStarter = Stream.of(shown, systemd.show(service.name(), "WantedBy,RequiredBy"))
-                .flatMap(properties -> units(properties, "WantedBy", "RequiredBy"))
+        boolean hasOtherStarter = Stream.of(other, service)
+                .flatMap(unit -> Stream.concat(unit.strings("WantedBy").stream(), unit.strings("RequiredBy").stream()))
                 .anyMatch(unit -> !unit.equals(name) && !unit.equals(service.name()));
         return hasOtherStarter
                 ? Optional.empty()
@@ -172,12 +164,12 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
 
     /** Warns if the followed service relies on a request to start again after it has exited. */
     private Optional<Finding> restartPolicy(String name) {
-        Map<String, String> shown = systemd.show(name, "LoadState,TriggeredBy,Restart");
-        String policy = shown.getOrDefault("Restart", "no");
-        if (!"loaded".equals(shown.get("LoadState")) || policy.equals("always")) {
+        LoadedUnit other = systemd.unit(name);
+        String policy = other.text("Restart");
+        if (!"loaded".equals(other.text("LoadState")) || policy.equals("always")) {
             return Optional.empty();
         }
-        return socket(shown)
+        return socket(other)
                 .map(socket -> Finding.warning(
                         name + " has Restart=" + policy + ", so after it exits, this host can stay out of service,"
                                 + " and " + socket + " gets no request that would start it again",
@@ -185,51 +177,50 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
                                 + "; see docs/before-production.md#socket-activation"));
     }
 
-    private Optional<String> socket(Map<String, String> shown) {
-        return units(shown, "TriggeredBy")
+    private Optional<String> socket(LoadedUnit other) {
+        return other.strings("TriggeredBy").stream()
                 .filter(unit -> unit.endsWith(".socket"))
                 .findFirst();
     }
 
     private Optional<Finding> timer(String name) {
-        Map<String, String> shown = systemd.show(name, "LoadState,UnitFileState,ActiveState,NeedDaemonReload");
-        return switch (shown.getOrDefault("LoadState", "not-found")) {
+        LoadedUnit other = systemd.unit(name);
+        return switch (other.text("LoadState")) {
             case "not-found" -> Optional.empty();
             case "masked" ->
                 Optional.of(Finding.warning(
                         name + " is masked, so it starts nothing", IF_TIMER_IS_WANTED + "unmask " + name));
-            default -> Optional.of(schedule(systemd.read(name), shown));
+            default -> Optional.of(schedule(other));
         };
     }
 
-    private Finding schedule(UnitFile timer, Map<String, String> shown) {
+    private Finding schedule(LoadedUnit timer) {
         String name = timer.name();
-        List<String> calendars =
-                timer.values("OnCalendar").stream().map(timer::expand).toList();
-        // systemd skips an invalid value, and uses the others. The timer then looks normal in systemctl show.
-        for (String calendar : calendars) {
-            if (!systemd.isCalendar(calendar)) {
-                return Finding.failed(
-                        ExitCode.CONFIG,
-                        "systemd ignores OnCalendar=" + Printable.escape(calendar) + " in " + name,
-                        "use the syntax of systemd.time(7), such as '*-*-* 06:00:00 UTC', instead of cron's");
-            }
-        }
-        boolean isOutdated = "yes".equals(shown.get("NeedDaemonReload"));
-        if (!isOutdated && !"loaded".equals(shown.get("LoadState"))) {
+        IgnoredLines ignored = new IgnoredLines(timer, systemd.verify(name));
+        // systemd skips an invalid value, and uses the others. The loaded timer then looks normal.
+        Optional<String> invalid = ignored.calendar();
+        if (invalid.isPresent()) {
             return Finding.failed(
                     ExitCode.CONFIG,
-                    name + " cannot be loaded (" + shown.get("LoadState") + ")",
+                    "systemd ignores OnCalendar=" + Printable.escape(invalid.get()) + " in " + name,
+                    "use the syntax of systemd.time(7), such as '*-*-* 06:00:00 UTC', instead of cron's");
+        }
+        if (timer.isOn("NeedDaemonReload")) {
+            return UnitCheck.outdated(name).orNotChecked();
+        }
+        if (!timer.text("LoadState").equals("loaded")) {
+            return Finding.failed(
+                    ExitCode.CONFIG,
+                    name + " cannot be loaded (" + timer.text("LoadState") + ")",
                     "see systemctl status " + name);
         }
-        List<Finding> warnings = new ArrayList<>();
-        timer.ignoredSettings().ifPresent(warnings::add);
-        if (isOutdated) {
-            warnings.add(UnitCheck.outdated(name));
-        }
-        boolean isDisabled =
-                Stream.of("disabled", "indirect", "linked").anyMatch(state -> state.equals(shown.get("UnitFileState")));
-        if (isDisabled || !"active".equals(shown.get("ActiveState"))) {
+        List<String> calendars = timer.entries("TimersCalendar")
+                .map(entry -> entry.get(1).getAsString())
+                .toList();
+        List<Finding> warnings =
+                new ArrayList<>(ignored.rows().stream().map(Row::finding).toList());
+        boolean isDisabled = timer.text("UnitFileState").matches("disabled|indirect|linked");
+        if (isDisabled || !timer.text("ActiveState").equals("active")) {
             warnings.add(Finding.warning(
                     name + (isDisabled ? " is not enabled" : " is not started"),
                     IF_TIMER_IS_WANTED + "enable --now " + name));

@@ -55,13 +55,22 @@ final class SettingsFile {
     private SettingsFile() {}
 
     /** Describes each line of a unit's settings file that has no effect. */
-    static List<String> problems(UnitFile unit, String text) {
+    static List<String> problems(LoadedUnit unit, String text) {
         Set<String> known = new TreeSet<>(READ_BY_TOOLS);
-        unit.settings().forEach(setting -> known.addAll(references(setting.value())));
+        unit.commandLines(
+                        "ExecCondition",
+                        "ExecStartPre",
+                        "ExecStart",
+                        "ExecStartPost",
+                        "ExecReload",
+                        "ExecStop",
+                        "ExecStopPost")
+                .forEach(command -> known.addAll(references(command)));
         Set<String> overridden = new TreeSet<>(known);
+        unit.strings("Environment").forEach(variable -> overridden.add(variable.split("=", 2)[0]));
         overridden.retainAll(READ_BY_COMMAND);
-        unit.values("ExecStart").forEach(command -> references(command).forEach(overridden::remove));
-        if (unit.values("EnvironmentFile").stream().anyMatch(file -> file.endsWith("/etcd-in-group"))) {
+        unit.commandLines("ExecStart").forEach(command -> references(command).forEach(overridden::remove));
+        if (unit.environmentFiles().stream().anyMatch(file -> file.pattern().endsWith("/etcd-in-group"))) {
             // etcd-watch.service shares this file with the other units of etcd.
             known.add("ROLLCALL_HTTP");
         }

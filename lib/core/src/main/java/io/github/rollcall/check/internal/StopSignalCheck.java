@@ -15,13 +15,16 @@ final class StopSignalCheck {
 
     private static final Pattern MAIN_PID = Pattern.compile("\\$\\{?MAINPID\\b");
 
+    private static final long SIGINT = 2;
+    private static final long SIGTERM = 15;
+
     private StopSignalCheck() {}
 
     /** Returns the warning for a unit whose tool runs a server. */
-    static Optional<Finding> of(UnitFile unit) {
+    static Optional<Finding> of(LoadedUnit unit) {
         List<String> problems = new ArrayList<>();
         List<String> settings = new ArrayList<>();
-        String mode = unit.last("KillMode");
+        String mode = unit.text("KillMode");
         if (!mode.matches("mixed|process")) {
             problems.add(
                     mode.equals("none")
@@ -30,11 +33,16 @@ final class StopSignalCheck {
             // With none, the user wants processes of the server to outlive the unit, and mixed would kill them.
             settings.add(mode.equals("none") ? "KillMode=process" : "KillMode=mixed");
         }
-        for (String key : List.of("KillSignal", "RestartKillSignal")) {
-            if (!unit.last(key).matches("|(SIG)?(TERM|INT)|15|2")) {
-                problems.add(key + "=" + unit.last(key) + " does not start the drain");
-                settings.add(key + "=SIGTERM");
-            }
+        long onStop = unit.number("KillSignal").orElse(SIGTERM);
+        if (!startsDrain(onStop)) {
+            problems.add("KillSignal= is signal " + onStop + ", which does not start the drain");
+            settings.add("KillSignal=SIGTERM");
+        }
+        // If the unit has no signal for restarts, systemd reports the signal for stops.
+        long onRestart = unit.number("RestartKillSignal").orElse(onStop);
+        if (onRestart != onStop && !startsDrain(onRestart)) {
+            problems.add("RestartKillSignal= is signal " + onRestart + ", which does not start the drain");
+            settings.add("RestartKillSignal=SIGTERM");
         }
         return problems.isEmpty()
                 ? Optional.empty()
@@ -44,12 +52,16 @@ final class StopSignalCheck {
                                 + " with systemctl edit; see docs/elb-presence-reference.md#running-a-command"));
     }
 
+    private static boolean startsDrain(long signal) {
+        return signal == SIGTERM || signal == SIGINT;
+    }
+
     /**
      * Returns the warning for an {@code ExecStop=} that may stop the server. A command that uses {@code $MAINPID} addresses the tool,
      * and so does the drop-in for taking turns.
      */
-    static Optional<Finding> ofStopCommands(UnitFile unit) {
-        return unit.values("ExecStop").stream()
+    static Optional<Finding> ofStopCommands(LoadedUnit unit) {
+        return unit.commandLines("ExecStop")
                         .allMatch(MAIN_PID.asPredicate().or(line -> line.contains(TurnUnitCheck.WATCHER)))
                 ? Optional.empty()
                 : Optional.of(Finding.warning(

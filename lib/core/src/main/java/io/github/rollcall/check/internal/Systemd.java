@@ -1,25 +1,19 @@
 package io.github.rollcall.check.internal;
 
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /** The queries that {@code --check-unit} sends to systemd. None of them changes anything. */
 @NullMarked
 interface Systemd {
-    /**
-     * Returns properties of a unit, as systemd has loaded it.
-     *
-     * @param properties their names, separated by commas
-     */
-    Map<String, String> show(String unit, String properties);
+    /** Returns the unit that has this full name. If it does not exist, its {@code LoadState} says so. */
+    LoadedUnit unit(String name);
 
-    /** Returns these properties of each service that systemd has loaded. */
-    List<Map<String, String>> showServices(String properties);
+    List<LoadedUnit> activeServices();
 
-    /** Reads the files of a unit, including changes that systemd has not loaded yet. */
-    UnitFile read(String unit);
+    /** Returns the messages of {@code systemd-analyze verify} about the files of a unit. */
+    String verify(String name);
 
-    /** Returns true if systemd accepts this value for {@code OnCalendar=}. */
-    boolean isCalendar(String value);
+    /** Returns true if a service has {@code WatchdogSec=}. */
+    boolean hasWatchdog(String name);
 }

@@ -13,8 +13,8 @@ final class TurnUnitCheck {
 
     private TurnUnitCheck() {}
 
-    static Finding of(UnitFile unit) {
-        if (unit.values("ExecStop").stream()
+    static Finding of(LoadedUnit unit) {
+        if (unit.commandLines("ExecStop")
                 .noneMatch(line -> line.contains(WATCHER) || line.contains(SystemdStop.MARK))) {
             return Finding.warning(
                     unit.name() + " cannot tell a restart from a stop, so a stop or a shutdown also waits for its turn,"
@@ -22,8 +22,7 @@ final class TurnUnitCheck {
                     "use the elb-presence@.service of this version, or add the drop-in for a unit that runs the server;"
                             + " see docs/elb-presence-reference.md#the-units");
         }
-        // systemd accepts the notifications of these types even without NotifyAccess=.
-        if (!unit.last("Type").startsWith("notify") && unit.last("NotifyAccess").matches("|none")) {
+        if (unit.text("NotifyAccess").equals("none")) {
             return Finding.warning(
                     unit.name()
                             + " ignores notifications, so systemd kills a host that waits longer than TimeoutStopSec",

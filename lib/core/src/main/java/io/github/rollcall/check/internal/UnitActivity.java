@@ -13,17 +13,14 @@ public enum UnitActivity {
     /** The service is stopped, starting, stopping, or absent because of a notice. */
     NOT_SERVING;
 
-    /** The properties of {@code systemctl show} that {@link #of} reads. */
-    static final String PROPERTIES = "ActiveState,Result,StatusText";
-
     /** Passes the activity to the check in the transient unit. It is not a setting for users. */
     private static final String VARIABLE = "ROLLCALL_CHECKED_UNIT";
 
-    static UnitActivity of(Map<String, String> shown) {
-        return switch (shown.getOrDefault("ActiveState", "")) {
-            case "active" -> shown.getOrDefault("StatusText", "").startsWith("absent") ? NOT_SERVING : SERVING;
+    static UnitActivity of(LoadedUnit unit) {
+        return switch (unit.text("ActiveState")) {
+            case "active" -> unit.text("StatusText").startsWith("absent") ? NOT_SERVING : SERVING;
             case "failed" -> FAILED;
-            case "activating", "deactivating" -> "success".equals(shown.get("Result")) ? NOT_SERVING : FAILED;
+            case "activating", "deactivating" -> "success".equals(unit.text("Result")) ? NOT_SERVING : FAILED;
             default -> NOT_SERVING;
         };
     }

@@ -1,5 +1,8 @@
 package io.github.rollcall.check.internal;
 
+import io.github.rollcall.check.internal.LoadedUnit.Command;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,27 +33,19 @@ final class UnitCommand {
 
     private UnitCommand() {}
 
-    /**
-     * Returns the words of the check, or empty if the command does not run the tool. systemd still replaces their variables.
-     *
-     * @param line the value of a setting such as {@code ExecStart=}
-     */
-    static Optional<List<String>> withCheck(UnitFile unit, String line, String tool) {
-        return replacing(unit, line, tool, program -> List.of(program, "--check", "--json"));
+    /** Returns the words of the check, or empty if the command does not run the tool. systemd still replaces their variables. */
+    static Optional<List<String>> withCheck(String unit, Command command, String tool) {
+        return replacing(unit, command, tool, program -> List.of(program, "--check", "--json"));
     }
 
     /** Like {@link #withCheck}, but the command only prints the tool's name and arguments, with the values of their variables. */
-    static Optional<List<String>> withEcho(UnitFile unit, String line, String tool) {
-        return replacing(unit, line, tool, program -> List.of("/bin/echo", tool));
+    static Optional<List<String>> withEcho(String unit, Command command, String tool) {
+        return replacing(unit, command, tool, program -> List.of("/bin/echo", tool));
     }
 
     private static Optional<List<String>> replacing(
-            UnitFile unit, String line, String tool, Function<String, List<String>> replacement) {
-        String prefixes = line.replaceFirst("(?s)[^-@:+!|].*", "");
-        List<String> words = new ArrayList<>(unit.words(line.substring(prefixes.length())));
-        if (words.isEmpty()) {
-            return Optional.empty();
-        }
+            String unit, Command command, String tool, Function<String, List<String>> replacement) {
+        List<String> words = new ArrayList<>(command.words());
         if (words.get(0).equals(tool) || words.get(0).endsWith("/" + tool)) {
             String program = words.remove(0);
             words.addAll(0, replacement.apply(program));
@@ -65,18 +60,24 @@ final class UnitCommand {
         } else {
             return Optional.empty();
         }
-        if (!prefixes.matches("-?")) {
-            throw unit.unsupported("the prefix " + prefixes + " for " + tool);
-        }
-        if (words.contains(";")) {
-            throw unit.unsupported("several commands in one line");
+        if (!command.flags().stream().allMatch(Command.IGNORE_FAILURE::equals)) {
+            throw unsupported(unit, "a prefix other than - for " + tool);
         }
         return Optional.of(words);
     }
 
+    /** Returns the error for a unit whose check could differ from the real start, or could have an effect. */
+    private static RollcallException unsupported(String unit, String what) {
+        return RollcallException.withRemedy(
+                ExitCode.CONFIG,
+                unit + " uses " + what + ", which --check-unit does not support",
+                "run only the tool instead, with --check before its other options",
+                null);
+    }
+
     /** Cuts the script after the tool, because what follows is the service itself. Only the tool writes to stdout. */
     private static Optional<String> script(
-            UnitFile unit, String script, String tool, Function<String, List<String>> replacement) {
+            String unit, String script, String tool, Function<String, List<String>> replacement) {
         // The installer puts a path with special characters into double quotes.
         String program = "(?:[^\\s=]*/)?" + Pattern.quote(tool) + "|\"[^\"]*/" + Pattern.quote(tool) + "\"";
         Pattern call = Pattern.compile("(?:exec\\s+)?(" + program + ")(\\s.*)?", Pattern.DOTALL);
@@ -96,7 +97,7 @@ final class UnitCommand {
             obstacle = isHarmless ? obstacle : obstacle.or(() -> Optional.of(text));
             if (isTool) {
                 if (obstacle.isPresent()) {
-                    throw unit.unsupported("the shell command '" + obstacle.get() + "'");
+                    throw unsupported(unit, "the shell command '" + obstacle.get() + "'");
                 }
                 String arguments = found.group(2) == null ? "" : found.group(2);
                 return Optional.of("exec 3>&1 >&2; " + script.substring(0, start) + " exec "
