@@ -49,22 +49,35 @@
       loop: "{{ rollcall_host_new_tools }}"
       changed_when: false
 
-    # The loop is over the names, because Ansible logs each item, and the settings can have a password.
+    # The settings can have a password. Ansible logs each item, so the loop is over the names.
     - name: Write the settings
       ansible.builtin.copy:
         content: "{{ rollcall_host_settings[item] }}"
         dest: "{{ rollcall_host_file }}"
         mode: "0600"
+      diff: false
       loop: "{{ rollcall_host_settings | list }}"
 
-    # A unit with a usage error stays down after a restart. Any other result may be temporary, and does not stop the play.
-    # A usage error needs no response from AWS or etcd, so the play does not wait for a slow check.
-    - name: Check the units for usage errors
+    # The role enables the units later, because an enabled etcd-in-group makes a package's running etcd look like that unit.
+    - name: Compare each unit's process with its files
+      ansible.builtin.script:
+        cmd: unit-state.sh {{ item }} /usr/local/bin/{{ rollcall_host_tool }}
+        executable: /bin/sh
+      loop: "{{ rollcall_host_names if rollcall_host_start | bool else [] }}"
+      register: rollcall_host_states
+      check_mode: false
+      changed_when: "'current' not in rollcall_host_states.stdout"
+
+    # A unit with a usage error stays down after a restart. After 77 or 78, a serving unit would stay out of service.
+    # Any other result may be temporary, and a check without a report has not run. A repair does not wait for a slow check.
+    - name: Check the units
       ansible.builtin.command: timeout 30 /usr/local/bin/{{ rollcall_host_tool }} --check-unit {{ item }}
       loop: "{{ rollcall_host_names if rollcall_host_start | bool and not ansible_check_mode else [] }}"
       register: rollcall_host_check
       changed_when: false
-      failed_when: rollcall_host_check.rc == 64
+      failed_when: >-
+        rollcall_host_check.rc == 64
+        or (rollcall_host_check.rc in [77, 78] and rollcall_host_check.stdout | length > 0 and item in rollcall_host_outdated)
   rescue:
     - name: Restore the saved files
       ansible.builtin.script:

@@ -1,5 +1,11 @@
 ---
 # The role has no handlers and sets no facts. It reads the host's state, so the next run completes an interrupted one.
+- name: Require a version of Ansible that updates the time of a replaced file
+  ansible.builtin.assert:
+    that: ansible_version.full is not match('2[.]17[.][0-4]([^0-9]|$)')
+    fail_msg: With Ansible 2.17.0 to 2.17.4, changed settings would cause no restart. Use 2.17.5 or later.
+    quiet: true
+
 - name: Require valid units
   ansible.builtin.assert:
     that:
@@ -8,10 +14,11 @@
       - rollcall_host_names | unique | list == rollcall_host_names
       - rollcall_host_units | map('list') | flatten | difference(['name', 'settings']) | list == []
       - rollcall_host_settings.values() | reject('string') | list == []
+      - rollcall_host_settings.values() | map('trim') | reject | list == []
       - rollcall_host_settings | select('match', 'etcd-watch') | list == []
     fail_msg: >-
       Set rollcall_host_version, and list each unit once, with a name from the role's README.md and optionally its settings
-      as a string. etcd-watch has no settings of its own. The list has these names: {{ rollcall_host_names | join(', ') }}
+      as a string that is not empty. etcd-watch has no settings of its own. The list has these names: {{ rollcall_host_names | join(', ') }}
     quiet: true
 
 # Otherwise a handler could restart a unit without its new drop-in, and the unit would then seem to be up to date.
@@ -26,16 +33,6 @@
 - name: Install the tools and the settings
   ansible.builtin.import_tasks: install.yml
 
-# This task precedes the next one, because an enabled etcd-in-group makes a package's running etcd look like that unit.
-- name: Compare each unit's process with its files
-  ansible.builtin.script:
-    cmd: unit-state.sh {{ item }} /usr/local/bin/{{ rollcall_host_tool }}
-    executable: /bin/sh
-  loop: "{{ rollcall_host_names if rollcall_host_start | bool else [] }}"
-  register: rollcall_host_states
-  check_mode: false
-  changed_when: "'current' not in rollcall_host_states.stdout"
-
 - name: Enable the units
   ansible.builtin.systemd:
     name: "{{ item }}"
@@ -47,9 +44,6 @@
 - name: Bring the units into service
   when: rollcall_host_start | bool and rollcall_host_names | length > 0 and not ansible_check_mode
   any_errors_fatal: true
-  vars:
-    rollcall_host_down: "{{ rollcall_host_states.results | selectattr('stdout', 'search', '(?m)^down') | map(attribute='item') | list }}"
-    rollcall_host_outdated: "{{ rollcall_host_states.results | selectattr('stdout', 'search', '(?m)^outdated') | map(attribute='item') | list }}"
   block:
     # The first members of an etcd cluster wait for each other, so this task waits for no unit.
     - name: Start the units that are down

@@ -29,7 +29,12 @@ enum Ansible {
 
     /** Returns one of Ansible's commands, which keeps its own files in {@code home}. */
     ToolRunner command(String name, Path home) {
-        String program = prefix + "/bin/" + name;
+        return command(Path.of(prefix, "bin", name), home);
+    }
+
+    /** Returns the command that runs a program with this version's modules. */
+    ToolRunner command(Path file, Path home) {
+        String program = file.toString();
         ToolRunner command = this == DEBIAN
                 ? ToolRunner.command("/usr/bin/python3", program)
                         .env("PYTHONPATH", prefix + "/lib/python3/dist-packages")

@@ -55,6 +55,11 @@ class HostRoleBootTest extends HostRoleScene {
         Client client = new Client();
 
         assertUndone(example.replace("--take-turns", "--take-truns"), "--take-truns", version(NEXT));
+        String mistyped = example.replace("{{ target }}", "mistyped");
+        assertUndone(mistyped, "mistyped");
+        assertThat(checkMode(mistyped, "--diff"))
+                .containsPattern("Write the settings.*\nchanged")
+                .doesNotContain("TARGET_GROUP");
 
         succeeds(example, version(NEXT));
         assertThat(variable(PRESENCE, "RELEASE")).containsExactly(NEXT, NEXT);
@@ -133,7 +138,8 @@ class HostRoleBootTest extends HostRoleScene {
 
         assertThat(checkMode(
                         play(units.replace(ETCD, ETCD + "\n    A=1")), "--diff", "-e", "rollcall_host_version=" + NEXT))
-                .contains("+A=1", "changed: [host2] => (item=" + PRESENCE + ")");
+                .contains("changed: [host2] => (item=" + PRESENCE + ")")
+                .doesNotContain("A=1", ETCD);
         aFailedUpgradeIsUndone(units);
 
         succeeds(play, version(NEXT));
@@ -302,6 +308,9 @@ class HostRoleBootTest extends HostRoleScene {
                 "- name: 'elb-presence@a; touch /etc/default/injected'",
                 "- {name: lbmanager, setting: A=1}",
                 "- {name: lbmanager, settings: {A: 1}}",
+                "- {name: lbmanager, settings: ''}",
+                "- {name: lbmanager, settings: \" \\n\"}",
+                "- {name: lbmanager, settings: }",
                 "- {name: etcd-watch, settings: A=1}",
                 "- name: lbmanager\n- name: lbmanager")) {
             assertThat(fails(play(units))).as(units).contains("list each unit once");
