@@ -179,7 +179,8 @@ class InstallerScriptTest {
             lbmanager,              active,     lbmanager,        echo report; exit 64, 64
             lbmanager-announce@app, active,     lbmanager,        echo report; exit 64, 64
             etcd-watch,             active,     etcd-aws-cluster, echo report; exit 64, 64
-            etcd-in-group,          active,     etcd-aws-cluster, echo report; exit 64, 0
+            etcd-in-group,          active,     etcd-aws-cluster, echo report; exit 64, 64
+            etcd-in-group,          activating, etcd-aws-cluster, echo report; exit 64, 0
             lbmanager,              inactive,   lbmanager,        echo report; exit 64, 0
             lbmanager,              failed,     lbmanager,        echo report; exit 64, 0
             lbmanager-import,       active,     lbmanager,        echo report; exit 64, 0
@@ -187,11 +188,16 @@ class InstallerScriptTest {
             lbmanager,              active,     lbmanager,        exit 64,              0
             lbmanager,              active,     lbmanager,        echo report,          0
             lbmanager,              active,     lbmanager,        echo report; exit 69, 0
-            lbmanager,              active,     lbmanager,        echo report; exit 77, 0
-            lbmanager,              active,     lbmanager,        echo report; exit 78, 0
+            lbmanager,              active,     lbmanager,        echo report; exit 77, 77
+            lbmanager,              active,     lbmanager,        echo report; exit 78, 78
+            lbmanager.service,      active,     lbmanager,        echo report; exit 78, 78
+            lbmanager,              active,     lbmanager,        exit 78,              0
+            lbmanager,              active,     lbmanager,        exit 69,              0
+            lbmanager,              activating, lbmanager,        echo report; exit 77, 0
+            lbmanager,              activating, lbmanager,        echo report; exit 78, 0
             lbmanager,              active,     lbmanager,        exit 124,             0
             """)
-    void onlyAUsageErrorOfARunningDaemonPreventsAllRestarts(
+    void onlyALastingMistakeOfARunningDaemonPreventsAllRestarts(
             String unit, String state, String tool, String check, int exit) throws IOException {
         provideTool(tool, state, "echo 'the mistake' >&2; " + check);
 
@@ -200,6 +206,32 @@ class InstallerScriptTest {
         assertThat(run.err().contains("the mistake")).isEqualTo(exit != 0);
         assertThat(Files.readString(folder.resolve("log")).contains("start --no-block"))
                 .isEqualTo(exit == 0);
+    }
+
+    @Test
+    void aServiceIsNotRestartedIfTheUnitThatFollowsItWouldStayOut() throws IOException {
+        provideTool("elb-presence", "active", "echo report; exit 78");
+        Files.writeString(folder.resolve("app.followers"), "elb-presence@app.service");
+
+        assertThat(run(installer("--start app"), 78).err()).contains("the check of elb-presence@app has failed");
+        assertThat(folder.resolve("log")).content().doesNotContain("restart");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--url=https://user:hunter2/x@example.com, 64",
+        "--ulr=user:hunter2@example.com, 64",
+        "--password=hunter2, 64",
+        "-phunter2, 64",
+        "https://user:a/hunter2@example.com, 64",
+        "user:hunter2@example.com, 64",
+        "--package https://user:a/hunter2@example.com, 64",
+        "--url https://user:a/hunter2@example.com --help, 0"
+    })
+    void noMessageRepeatsAPassword(String arguments, int exit) {
+        Run run = run(installer(arguments), exit);
+
+        assertThat(run.out() + run.err()).isNotEmpty().doesNotContain("hunter2");
     }
 
     /** The installer depends on the wording of this message. */
@@ -211,7 +243,7 @@ class InstallerScriptTest {
                         .args("--restor", "latest")
                         .run()
                         .err());
-        provideTool("etcd-aws-cluster", "active", "cat message >&2; echo report; exit 64");
+        provideTool("etcd-aws-cluster", "activating", "cat message >&2; echo report; exit 64");
 
         assertThat(run(installer("--start etcd-in-group"), 64).err()).contains("--restor");
     }
@@ -220,6 +252,9 @@ class InstallerScriptTest {
         Path script = folder.resolve("install.sh");
         Files.writeString(script, Files.readString(script).replace("/usr/local/bin/", "bin/"));
         record(tool, "# Rollcall command\n" + check);
-        record("systemctl", "case $1/$4 in is-active/) echo " + stateOfUnits + " ;; show/Id) echo $5.service ;; esac");
+        record(
+                "systemctl",
+                "case $1/$4 in is-active/) echo " + stateOfUnits
+                        + " ;; show/Id) echo ${5%.service}.service ;; show/BoundBy) cat $5.followers 2>/dev/null ;; esac");
     }
 }

@@ -14,20 +14,21 @@ named_by='@NAMED_BY@'
 patience=${ROLLCALL_RETRY_SECONDS:-300}
 
 usage() {
-  cat <<END
+  redact <<END
 Usage: sh install.sh [OPTION]... [TOOL]...
 Installs each TOOL in /opt, with its command, manual page, bash completion, systemd units, their scripts and an exclusion from needrestart.
 
   --package NAME  Also install a system package. The names cron, docker, etcd and jdk work on every supported system.
-  --start UNIT    Enable and start a unit. A unit that is already running is restarted, unless its settings are invalid.
+  --start UNIT    Enable and start a unit. A unit that is already running is restarted, unless its check fails.
   --url URL       The address of the publication (default: $url).
 
 A failed download is retried for ROLLCALL_RETRY_SECONDS (default: 300).
 END
 }
 
-# The URL of a mirror can have a password, which is not logged.
-say() { printf 'rollcall-install: %s\n' "$1" | sed 's|://[^/ ]*@|://|' >&2; }
+# The URL of a mirror can have a password, which is never shown.
+redact() { sed 's|://.*@|://|'; }
+say() { printf 'rollcall-install: %s\n' "$1" | redact >&2; }
 fail() { say "error: $2"; exit "$1"; }
 has() { command -v "$1" >/dev/null; }
 
@@ -193,60 +194,88 @@ tool_of() {
   esac
 }
 
-# Succeeds if a restart would leave a unit of Rollcall down, and then prints the mistake. Any other result of the check may be
-# temporary.
-has_usage_error() (
+is_among() {
+  case " $2 " in *" $1 "*) true ;; *) false ;; esac
+}
+
+# Prints the exit code of a unit's check if a restart would leave the unit out of service, and shows the mistake. It prints nothing
+# for another unit, and for a result that may be temporary. $2 lists the units that are serving.
+obstacle_to_restart() (
   service=$(systemctl show --value -p Id "$1")
-  checker=/usr/local/bin/$(tool_of "$service") && grep -qs 'Rollcall command' "$checker" || exit
+  checker=/usr/local/bin/$(tool_of "$service") && grep -qs 'Rollcall command' "$checker" || exit 0
   # After a timeout, the check's transient unit would keep a pipe open.
-  errors=$(mktemp) || exit
+  errors=$(mktemp) || exit 0
   trap 'rm -f "$errors"' EXIT
-  # A usage error needs no response from AWS or etcd, so a repair does not wait for a slow check.
-  report=$(timeout 30 "$checker" --check-unit "$service" 2>"$errors" </dev/null)
-  [ $? = 64 ] && [ -n "$report" ] || exit
-  # A member that has its data starts despite some invalid values, such as those for backups.
-  [ "$service" != etcd-in-group.service ] || grep -q 'Unknown option' "$errors" || exit
+  # A repair must not wait long for AWS or etcd.
+  code=0
+  report=$(timeout 30 "$checker" --check-unit "$service" 2>"$errors" </dev/null) || code=$?
+  [ $code != 0 ] || exit 0
+  if [ -z "$report" ]; then
+    say "warning: $service could not be checked; to see why, run ${checker##*/} --check-unit $service"
+    exit 0
+  elif is_among "$1" "$2"; then
+    is_among $code '64 77 78' || exit 0
+  else
+    # The unit may be waiting for its first load balancer or role. A member of etcd starts despite some invalid values.
+    [ $code = 64 ] && { [ "$service" != etcd-in-group.service ] || grep -q 'Unknown option' "$errors"; } || exit 0
+  fi
   printf '%s\n' "$report" | cat - "$errors" >&2
+  echo $code
 )
 
 # shellcheck disable=SC2086 # Each list has several names.
 start_units() {
-  for unit; do require_settings "$unit"; done
+  serving=
+  for unit; do
+    require_settings "$unit"
+    [ "$(systemctl is-active "$unit")" = active ] || continue
+    # The restart of a service also restarts the units that follow it.
+    for name in "$unit" $(systemctl show --value -p BoundBy "$unit"); do
+      [ "$(systemctl is-active "$name")" != active ] || serving="$serving ${name%.service}"
+    done
+  done
   systemctl enable "$@" || fail 78 "cannot enable $*; see the messages above"
   # If a package's etcd is running, systemd now treats it as etcd-in-group, and only a restart replaces it.
   running=
   for unit; do
     case $(systemctl is-active "$unit") in active | activating) running="$running $unit" ;; esac
   done
-  # All checks come first, because the restart of a service also restarts the unit that follows it.
-  for unit in $running; do
-    ! has_usage_error "$unit" ||
-      fail 64 "$unit would not start again, so no unit was started or restarted; correct the setting above before its next restart, and run the installer again"
+  # All checks come first, so that a mistake causes no restart at all.
+  checked=
+  for unit in $running $serving; do
+    ! is_among "${unit%.service}" "$checked" || continue
+    checked="$checked ${unit%.service}"
+    code=$(obstacle_to_restart "${unit%.service}" "$serving")
+    [ -z "$code" ] ||
+      fail "$code" "the check of $unit has failed, so no unit was started or restarted; correct the problem above before its next restart, and run the installer again"
   done
   # Nothing waits for the units, because some become ready only when other instances have started.
   [ -z "$running" ] || systemctl restart --no-block $running || fail 78 "cannot restart$running; see the messages above"
   systemctl start --no-block "$@" || fail 78 "cannot start $*; see the messages above"
 }
 
-# apt-get would remove a package whose name is followed by a hyphen.
+# apt-get would remove a package whose name is followed by a hyphen. A misplaced argument can be a secret, so it is not shown.
 require_name() {
-  case $2 in '' | -* | *- | *[!A-Za-z0-9@._:+-]*) fail 64 "'$2' is not a valid name for $1" ;; esac
+  case $2 in '' | -* | *- | *[!A-Za-z0-9@._:+-]*) fail 64 "argument $position is not a valid name for $1" ;; esac
 }
 
 tools='' packages='' units=''
 architecture=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
+count=$#
 while [ $# -gt 0 ]; do
+  position=$((count - $# + 1))
   case $1 in
-    --package) require_name "$1" "${2-}"; packages="$packages $2"; shift ;;
-    --start) require_name "$1" "${2-}"; units="$units $2"; shift ;;
+    --package) position=$((position + 1)); require_name "$1" "${2-}"; packages="$packages $2"; shift ;;
+    --start) position=$((position + 1)); require_name "$1" "${2-}"; units="$units $2"; shift ;;
     --url)
       case ${2-} in http://?* | https://?*) url=${2%/} ;; *) fail 64 '--url needs an http or https URL' ;; esac
       shift
       ;;
     -h | --help) usage; exit ;;
-    -*) fail 64 "unknown option '$1'; see --help" ;;
+    --*) fail 64 "unknown option '${1%%[!a-z-]*}'; an option and its value are separate arguments; see --help" ;;
+    -*) fail 64 "unknown option '$(printf %.2s "$1")'; see --help" ;;
     *)
-      require_name 'a tool' "$1"
+      case $1 in '' | *[!a-z0-9-]*) fail 64 "argument $position is not a valid name for a tool" ;; esac
       [ -n "$(digest_of "$1")" ] || fail 78 "this publication has no bundle of '$1' $version for $architecture"
       tools="$tools $1"
       ;;
