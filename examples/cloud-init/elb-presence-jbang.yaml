@@ -5,6 +5,7 @@
 # Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /etc/default/elb-presence-nginx
+    permissions: '0600'
     content: |
       OPTIONS=--take-turns
       TARGET_GROUP=web
@@ -25,9 +26,10 @@ write_files:
       retry bash /run/jbang.sh app setup
       catalog=https://catalog.example.com
       jbang trust add $catalog/
+      release=$catalog/releases/VERSION/jbang-catalog.json
       # JBang caches a truncated script. Only --fresh downloads it again, and install does not pass that option on.
-      retry jbang --fresh build elb-presence@$catalog/jbang-catalog.json
-      retry jbang --fresh install@$catalog/jbang-catalog.json --from $catalog/jbang-catalog.json --systemd elb-presence
+      retry jbang --fresh build elb-presence@$release
+      retry jbang --fresh install@$release --from $release --systemd elb-presence
       systemctl daemon-reload
       systemctl enable --now --no-block nginx elb-presence@nginx
       rm "$0"

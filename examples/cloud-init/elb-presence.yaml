@@ -6,6 +6,7 @@
 # Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /etc/default/elb-presence-nginx
+    permissions: '0600'
     content: |
       OPTIONS=--take-turns
       TARGET_GROUP=web

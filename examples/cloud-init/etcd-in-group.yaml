@@ -8,6 +8,7 @@
 # Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /etc/default/etcd-in-group
+    permissions: '0600'
     append: true
     content: |
       # The hook "join" holds a launch until the member is serving. The hook "leave" holds a termination until it has left.

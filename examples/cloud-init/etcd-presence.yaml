@@ -8,12 +8,13 @@
 write_files:
   # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.
   - path: /var/lib/cloud/scripts/per-boot/rollcall-etcd-presence
-    permissions: '0755'
+    permissions: '0700'
     content: |
       #!/bin/sh -e
       address=$(hostname -I | cut -d' ' -f1)
       # In an IPv6-only subnet, the first address is link-local. Other hosts need the IPv6 address.
       case $address in 169.254.*) address=$(hostname -I | tr ' ' '\n' | grep -m 1 : || echo "$address") ;; esac
+      install -m 600 /dev/null /etc/default/etcd-presence
       cat > /etc/default/etcd-presence <<END
       PRESENCE=--all --prefix $(hostname -s) --host-ip $address
       ETCDCTL_ENDPOINTS=http://etcd.example.com:2379

@@ -7,6 +7,7 @@
 # Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /etc/default/lbmanager
+    permissions: '0600'
     content: |
       ETCDCTL_ENDPOINTS=http://etcd.example.com:2379
   # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.

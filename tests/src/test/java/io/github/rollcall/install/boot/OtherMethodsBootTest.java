@@ -54,8 +54,8 @@ class OtherMethodsBootTest extends WebScene {
 
         guest.bootWith(ManualBlocks.block("docs/publishing.md", "#cloud-config")
                         .replace("https://sh.jbang.dev", url + "/jbang.sh")
+                        .replaceFirst("blob/catalog/(\\S+)", "$1/jbang-catalog.json")
                         .replace("https://github.com/OWNER/REPO/", url + "/")
-                        .replace("OWNER/REPO/catalog", url + "/jbang-catalog.json")
                         .replace("--target-group web", "--target-group " + group)
                 + "bootcmd: [cat /jdk.status >> /var/lib/dpkg/status]\n");
 
@@ -153,7 +153,7 @@ class OtherMethodsBootTest extends WebScene {
         guest.sh("sh /run/install.sh elb-presence --start " + UNIT);
         awaitInService();
 
-        theInstallerRefusesOnlyAUsageError();
+        theInstallerRefusesOnlyALastingMistake();
         guest.sh("sed -i /^AWS_ENDPOINT_URL=/d " + SETTINGS + "; systemctl restart " + UNIT);
 
         guest.run(
@@ -165,12 +165,14 @@ class OtherMethodsBootTest extends WebScene {
         awaitInService();
     }
 
-    private void theInstallerRefusesOnlyAUsageError() {
+    private void theInstallerRefusesOnlyALastingMistake() {
         String install = "sh /run/install.sh --start nginx --start " + UNIT;
         String tool = mainPid(UNIT);
         guest.sh("printf '\\nOPTIONS=--take-truns\\n' >> " + SETTINGS);
 
         assertFails(install, 64, "--take-truns", "no unit was started or restarted");
+        guest.sh("sed -i 's|^OPTIONS=.*|OPTIONS=--elb missing --aws-timeout 20s|' " + SETTINGS);
+        assertFails("sh /run/install.sh --start nginx", 78, "missing", "no unit was started or restarted");
         assertThat(mainPid(UNIT)).isEqualTo(tool);
         assertThat(deregistrations()).isZero();
 

@@ -226,7 +226,8 @@ final class ClientFactory {
     }
 
     private RetryStrategy retryStrategy() {
-        // The newer rules of this strategy halve its first pause, and use up its quota of retries almost three times as fast.
+        // The newer rules of this strategy halve its first pause, and use up its quota of retries almost three times as
+        // fast.
         return AwsRetryStrategy.standardRetryStrategy(false).toBuilder()
                 .maxAttempts(settings.retries() + 1)
                 .retryOnException(e -> AwsErrors.isThrottling(e) || TOKEN_ERRORS.contains(AwsErrors.code(e)))
