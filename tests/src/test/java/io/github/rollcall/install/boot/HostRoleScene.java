@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import software.amazon.awssdk.services.ec2.model.Subnet;
 
 /**
  * Ansible on this machine, with guests as its hosts, and two releases. A script that enters a guest replaces ssh.
@@ -81,6 +82,7 @@ abstract class HostRoleScene extends TurnScene {
         version.assumeFetched();
         assumeTrue(Files.isDirectory(Servers.unpacked("sudo")), "no sudo: run tests/servers sudo");
         ansible = version;
+        addListener();
         Path release = Files.createDirectories(site.resolve("v" + CURRENT));
         for (String tool : tools) {
             for (String ending : List.of(".tar.gz", ".tar.gz.sha256")) {
@@ -94,6 +96,27 @@ abstract class HostRoleScene extends TurnScene {
                 .args(tools)
                 .start(site, "");
         assertThat(next.exit(ToolRunner.LONG_PATIENCE)).as("%s", next).isZero();
+    }
+
+    /** The role restarts no serving unit whose check fails, as it does for a target group without a listener. */
+    private void addListener() {
+        List<String> subnets = moto
+                .ec2
+                .describeSubnets(
+                        r -> r.filters(filter -> filter.name("default-for-az").values("true")))
+                .subnets()
+                .stream()
+                .map(Subnet::subnetId)
+                .limit(2)
+                .toList();
+        String front = moto.elbv2
+                .createLoadBalancer(r -> r.name(group).subnets(subnets))
+                .loadBalancers()
+                .get(0)
+                .loadBalancerArn();
+        moto.elbv2.createListener(
+                r -> r.loadBalancerArn(front).protocol("HTTP").port(80).defaultActions(action -> action.type("forward")
+                        .targetGroupArn(moto.arn(group))));
     }
 
     /** Boots a host with nginx. */
