@@ -6,6 +6,7 @@
 # Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /etc/default/clustercron-digest
+    permissions: '0600'
     content: |
       CLUSTERCRON_STORE=s3://BUCKET/PREFIX
       CLUSTERCRON_OPTIONS=--slot 1h
