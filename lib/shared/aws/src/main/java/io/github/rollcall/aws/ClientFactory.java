@@ -226,9 +226,7 @@ final class ClientFactory {
     }
 
     private RetryStrategy retryStrategy() {
-        // The newer rules of this strategy halve its first pause, and use up its quota of retries almost three times as
-        // fast.
-        return AwsRetryStrategy.standardRetryStrategy(false).toBuilder()
+        return AwsRetryStrategy.standardRetryStrategy().toBuilder()
                 .maxAttempts(settings.retries() + 1)
                 .retryOnException(e -> AwsErrors.isThrottling(e) || TOKEN_ERRORS.contains(AwsErrors.code(e)))
                 .build();
