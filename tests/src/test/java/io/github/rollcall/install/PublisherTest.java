@@ -56,6 +56,9 @@ class PublisherTest {
                 repository.resolve(
                         "io/github/rollcall/rollcall-parent/" + VERSION + "/rollcall-parent-" + VERSION + ".pom"),
                 "parent");
+        write(
+                repository.resolve(PublishedFiles.artifact("rollcall-lib", VERSION, ".pom")),
+                "<module>merged/all</module>");
     }
 
     private static void write(Path file, String content) throws IOException {
