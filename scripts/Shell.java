@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
             "The variable rc is the entry point. A script has its arguments in args, and stops at its first error."
                     + " Without a script, standard input is run as one unless it is a terminal.",
             "",
-            "--profile and --region apply to rc and rc.client. To include commands and other SDK clients, set AWS_PROFILE and"
-                    + " AWS_REGION instead."
+            "--profile and --region apply to rc, rc.client and the commands of rc.run. To include other SDK clients, set"
+                    + " AWS_PROFILE and AWS_REGION instead."
         },
         exitCodeList = {
             "0:success, unless /exit gives another code",

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the options of {@code shell}, which apply to the whole process. */
 class ShellProfileTest extends SignInScene {
     @Test
-    void theOptionsApplyToEveryEntryPointButNotToCommands() throws IOException {
+    void theOptionsApplyToEveryEntryPointAndToCommands() throws IOException {
         signIn("session", VALID);
         signIn("console", VALID);
         Path script = write(
@@ -25,7 +25,6 @@ class ShellProfileTest extends SignInScene {
                 own.put("AWS_PROFILE", "console");
                 call(Rollcall.open(own));
                 rc.client(software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient.builder()).describeLoadBalancers();
-                rc.run("true");
                 rc.run("sh", "-c", "echo $AWS_PROFILE $AWS_REGION $*", "sh", args[0], args[1]);
                 """);
         Stream.generate(() -> new Fault(400, "LoadBalancerNotFound")).limit(4).forEach(faults::add);
@@ -35,7 +34,7 @@ class ShellProfileTest extends SignInScene {
                 .args("--profile", "session", "--region", "eu-west-3", script.toString(), "--profile", "other")
                 .run();
 
-        assertThat(run.out()).as("%s", run).isEqualTo("legacy us-east-1 --profile other\n");
+        assertThat(run.out()).as("%s", run).isEqualTo("session eu-west-3 --profile other\n");
         assertThat(calls)
                 .map(call -> call.key() + " " + call.region())
                 .containsExactly(
@@ -44,28 +43,23 @@ class ShellProfileTest extends SignInScene {
                         "ASIACONSOLE eu-west-3",
                         "ASIACONSOLE eu-west-3",
                         ROLE_KEY + " eu-west-3");
-        assertThat(run.err())
-                .containsOnlyOnce(
-                        "--profile 'session', and use the profile 'legacy'; to use one account, set AWS_PROFILE")
-                .containsOnlyOnce("--region 'eu-west-3', and use 'us-east-1'; to use one region, set AWS_REGION");
     }
 
+    /** The AWS CLI prefers keys in variables to the profile in AWS_PROFILE. */
     @Test
-    void optionsThatAgreeWithTheProfileOfCommandsCauseNoWarning() throws IOException {
+    void keysInTheEnvironmentDoNotReachACommand() throws IOException {
         write(".aws/config", "[profile prod]|region = eu-west-3");
+        String script = write("script.jsh", "rc.run(\"env\")").toString();
+        ToolRunner shell = here(ToolRunner.withoutJbang("Shell"))
+                .env("AWS_ACCESS_KEY_ID", "AKIADEFAULT")
+                .env("AWS_SECRET_ACCESS_KEY", "test");
 
-        ToolRunner.Run run = here(ToolRunner.withoutJbang("Shell"))
-                .env("AWS_PROFILE", "prod")
-                .env("AWS_REGION", null)
-                .env("AWS_DEFAULT_REGION", null)
-                .args(
-                        "--profile=prod",
-                        "--region=eu-west-3",
-                        write("script.jsh", "rc.run(\"true\")").toString())
-                .run();
-
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(run.err()).isEmpty();
+        assertThat(shell.args("--profile=prod", script).run().out())
+                .contains("AWS_PROFILE=prod")
+                .doesNotContain("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY");
+        assertThat(shell.args(script).run().out())
+                .contains("AWS_ACCESS_KEY_ID=AKIADEFAULT")
+                .doesNotContain("AWS_PROFILE=");
     }
 
     @Test

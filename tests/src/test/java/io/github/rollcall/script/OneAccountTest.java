@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,36 +21,33 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sso.SsoClient;
 import software.amazon.awssdk.services.sso.SsoClientBuilder;
 
-/** Tests the SDK clients of a script, and the warning about its commands. */
+/** Tests the SDK clients of a script, and the variables of its commands. */
 class OneAccountTest {
     private static final Map<String, String> VARIABLES =
             Map.of("AWS_REGION", "eu-west-3", "AWS_ACCESS_KEY_ID", "AKIASCRIPT", "AWS_SECRET_ACCESS_KEY", "test");
 
     @ParameterizedTest
     @CsvSource({
-        "AWS_PROFILE, staging, the profile 'staging'",
-        "AWS_PROFILE, ' ', the profile 'default'",
-        "AWS_ACCESS_KEY_ID, AKIAOTHER, AWS_ACCESS_KEY_ID",
-        "AWS_WEB_IDENTITY_TOKEN_FILE, token, AWS_WEB_IDENTITY_TOKEN_FILE"
+        "--profile=prod,     '',                AWS_PROFILE=prod AWS_DEFAULT_PROFILE=prod AWS_REGION=us-west-2",
+        "--aws-retries=1,    AWS_PROFILE=prod,  AWS_PROFILE=prod AWS_REGION=us-west-2",
+        "--aws-retries=1,    AWS_ACCESS_KEY_ID=AKIAOWN, AWS_ACCESS_KEY_ID=AKIAOWN AWS_REGION=us-west-2",
+        "--region=eu-west-1, '',                AWS_PROFILE=old AWS_ACCESS_KEY_ID=AKIAOLD AWS_REGION=eu-west-1 AWS_DEFAULT_REGION=eu-west-1",
+        "--aws-retries=1,    AWS_REGION=eu-west-1, AWS_PROFILE=old AWS_ACCESS_KEY_ID=AKIAOLD AWS_REGION=eu-west-1 AWS_DEFAULT_REGION=eu-west-1",
+        "--aws-retries=1,    '',                AWS_PROFILE=old AWS_ACCESS_KEY_ID=AKIAOLD AWS_REGION=us-west-2"
     })
-    void theWarningNamesWhatACommandUses(String variable, String value, String used) {
-        assertThat(ScriptOptions.parse(Map.of(), "--profile=prod").uninheritedBy(Map.of(variable, value)))
-                .singleElement()
-                .asString()
-                .contains("and use " + used, "set AWS_PROFILE");
+    void aCommandGetsWhatTheScriptHasSelected(String option, String own, String expected) {
+        Map<String, String> command = variables("AWS_PROFILE=old AWS_ACCESS_KEY_ID=AKIAOLD AWS_REGION=us-west-2");
+
+        ScriptOptions.parse(variables(own), option).passOn(command);
+
+        assertThat(command).isEqualTo(variables(expected));
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "--profile=prod, AWS_PROFILE, prod",
-        "--profile=prod, AWS_DEFAULT_PROFILE, prod",
-        "--profile=default, AWS_PROFILE, ''",
-        "--region=eu-west-1, AWS_REGION, us-east-1",
-        "--aws-retries=1, AWS_PROFILE, staging"
-    })
-    void otherScriptsGetNoWarning(String option, String variable, String value) {
-        assertThat(ScriptOptions.parse(Map.of(), option).uninheritedBy(Map.of(variable, value)))
-                .isEmpty();
+    private static Map<String, String> variables(String assignments) {
+        return Stream.of(assignments.split(" ", -1))
+                .filter(word -> !word.isEmpty())
+                .map(word -> word.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
     }
 
     @Test

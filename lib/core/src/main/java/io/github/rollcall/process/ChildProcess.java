@@ -22,6 +22,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * A command that runs under a tool, with its standard streams, and ends with the exit codes of a shell. Thread-safe.
@@ -41,6 +42,17 @@ public record ChildProcess(Process process, boolean ownGroup) {
     /** Starts the command, in the tool's own process group. @throws RollcallException with 127 or 126 when that cannot be done */
     public static ChildProcess start(List<String> command) {
         return start(command, builder(Redirect.INHERIT), false);
+    }
+
+    /**
+     * Starts the command as {@link #start(List)} does.
+     *
+     * @param variables changes the variables that the command would inherit
+     */
+    public static ChildProcess start(List<String> command, Consumer<Map<String, String>> variables) {
+        ProcessBuilder builder = builder(Redirect.INHERIT);
+        variables.accept(builder.environment());
+        return start(command, builder, false);
     }
 
     /** As {@link #start}, in a session and group of its own, which gets its signals. @param output whether it is shown or dropped */

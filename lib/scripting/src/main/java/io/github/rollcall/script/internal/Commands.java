@@ -26,12 +26,12 @@ public final class Commands {
     }
 
     /** Runs a command to its end, and throws its exit code unless that is 0. An interrupt sends TERM to the command. */
-    public static void run(List<String> command) {
+    public static void run(List<String> command, ScriptOptions options) {
         if (command.isEmpty()) {
             throw new RollcallException(ExitCode.USAGE, "the command is empty");
         }
         System.out.flush();
-        Process process = ChildProcess.start(command).process();
+        Process process = ChildProcess.start(command, options::passOn).process();
         try {
             int code = process.waitFor();
             if (code != 0) {

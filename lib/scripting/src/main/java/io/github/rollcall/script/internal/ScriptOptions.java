@@ -2,7 +2,7 @@ package io.github.rollcall.script.internal;
 
 import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
-import io.github.rollcall.aws.internal.credentials.UninheritedOptions;
+import io.github.rollcall.aws.internal.credentials.CommandVariables;
 import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
@@ -104,9 +104,9 @@ public final class ScriptOptions extends OptionGroup {
         return aws;
     }
 
-    /** Returns a warning for each option that selects another profile or region than a command with these variables uses. */
-    public List<String> uninheritedBy(Map<String, String> command) {
-        return new UninheritedOptions(command).warnings(new AwsEnvironment(environmentOf(aws)));
+    /** Gives a command the script's profile and region, by changing the variables that it would inherit. */
+    public void passOn(Map<String, String> command) {
+        new CommandVariables(new AwsEnvironment(environmentOf(aws))).applyTo(command);
     }
 
     public EtcdOptions etcd() {

@@ -74,6 +74,9 @@ public sealed class AwsOptions extends OptionGroup {
                 name.isBlank() || RegionNames.isPlausible(name.strip()),
                 "--region is " + Printable.quote(name) + ": expected " + RegionNames.expectation(name));
         region = name;
+        Map<String, String> variables = new HashMap<>(environment());
+        variables.put(AwsEnvironment.REGION_OPTION, name);
+        readEnvironment(Map.copyOf(variables));
     }
 
     @Option(

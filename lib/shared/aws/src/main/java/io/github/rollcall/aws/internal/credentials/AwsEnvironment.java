@@ -26,6 +26,9 @@ public final class AwsEnvironment {
     /** The value of this option is kept among the variables. */
     public static final String PROFILE_OPTION = "--profile";
 
+    /** The value of this option is kept among the variables too, for the commands of a script. */
+    public static final String REGION_OPTION = "--region";
+
     /** The system properties with which the AWS SDK for Java overrides variables of the process. */
     private static final Map<String, String> PROPERTIES = Map.ofEntries(
             Map.entry("AWS_PROFILE", "aws.profile"),
