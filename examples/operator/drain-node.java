@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
 @NullMarked
 @Command(
         name = "drain-node",
-        description = "Takes an instance out of every load balancer, and waits until it is drained.")
+        description = "Takes an instance out of every load balancer, and waits until it is drained."
+                + " The last healthy member stays in service.")
 class DrainNode extends Tool {
     @Parameters(paramLabel = "INSTANCE", description = "The instance ID, or an address in target groups of type ip.")
     private String instance = "";
@@ -53,7 +54,7 @@ class DrainNode extends Tool {
             // If an earlier run took it out, the search has logged how to bring it back.
             throw new RollcallException(ExitCode.CONFIG, instance + " is in no load balancer of this region");
         }
-        rc.takeOut(members, timeout);
+        rc.takeOutUnlessLast(members, timeout);
         return ExitCode.OK;
     }
 }

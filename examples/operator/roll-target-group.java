@@ -58,7 +58,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "roll-target-group",
         description =
-                "Drains one instance of a target group at a time, on all its ports, runs COMMAND, and registers the"
+                "Drains one instance of a target group at a time, on all its ports and in other load balancers that use these ports, runs COMMAND, and registers the"
                         + " instance again. Stops at the first command that fails, and leaves that instance"
                         + " deregistered. The next run starts with that instance. With exit code 0, every instance that"
                         + " was listed at the start and is registered at the end has had the command.")
@@ -124,7 +124,7 @@ class RollTargetGroup extends Tool {
             // A port keeps its health from the start, so whileOut waits until it is in service again.
             Map<String, Registration> ports = new LinkedHashMap<>();
             Stream.concat(start.ports(id), now.ports(id)).forEach(port -> ports.putIfAbsent(port.member(), port));
-            rc.whileOut(List.copyOf(ports.values()), timeout, () -> deploy.accept(id));
+            rc.whileOut(rc.withSameServer(List.copyOf(ports.values()), timeout), timeout, () -> deploy.accept(id));
             pending.remove(id);
         }
         try {
@@ -193,7 +193,7 @@ class RollTargetGroup extends Tool {
                 () -> Listing.of(rc, balancer()));
     }
 
-    /** Reads the group until the next instance is not the only one in service. whileOut would treat that as a group of one. */
+    /** Reads the group until the next instance is not the only one in service. whileOut would refuse immediately. */
     private Listing awaitAnotherInService(
             Rollcall rc, Set<String> pending, LongSupplier nanoTime, Predicate<Duration> pause) {
         long start = nanoTime.getAsLong();
@@ -210,7 +210,7 @@ class RollTargetGroup extends Tool {
                 throw new RollcallException(
                         ExitCode.TEMPORARY,
                         last.get() + " is the only instance of " + group + " in service, so it was not drained;"
-                                + " restore another member before the next run, because a roll drains a group of one");
+                                + " restore another member, and run the roll again");
             }
         }
     }
@@ -270,7 +270,7 @@ class RollTargetGroup extends Tool {
         try {
             rc.run(commandFor(id).toArray(String[]::new));
         } catch (RollcallException e) {
-            throw new RollcallException(ExitCode.TEMPORARY, e.getMessage() + ": " + id + " stays out of " + group, e);
+            throw new RollcallException(ExitCode.TEMPORARY, e.getMessage() + " for " + id, e);
         }
     }
 }

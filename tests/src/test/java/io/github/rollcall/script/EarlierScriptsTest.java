@@ -74,10 +74,12 @@ class EarlierScriptsTest {
             throws IOException {
         Moto moto = Moto.shared();
         String web = moto.classic();
-        String id = moto.instance().instanceId();
-        moto.elb.registerInstancesWithLoadBalancer(
-                request -> request.loadBalancerName(web).instances(one -> one.instanceId(id)));
-        String script = "rc.whileOut(rc.members(args[0]), Duration.ofMinutes(1), () -> rc.run(args[1]));";
+        for (int i = 0; i < 2; i++) {
+            String id = moto.instance().instanceId();
+            moto.elb.registerInstancesWithLoadBalancer(
+                    request -> request.loadBalancerName(web).instances(one -> one.instanceId(id)));
+        }
+        String script = "rc.whileOut(rc.members(args[0]).subList(0, 1), Duration.ofMinutes(1), () -> rc.run(args[1]));";
         String file = Files.writeString(folder.resolve("script.jsh"), script).toString();
 
         for (boolean isFirst : List.of(true, false)) {
@@ -91,7 +93,7 @@ class EarlierScriptsTest {
                     .run();
 
             assertThat(run.exit()).as("%s", run).isEqualTo(isFirst ? 1 : 0);
-            assertThat(moto.members(web)).hasSize(isFirst ? 0 : 1);
+            assertThat(moto.members(web)).hasSize(isFirst ? 1 : 2);
         }
     }
 

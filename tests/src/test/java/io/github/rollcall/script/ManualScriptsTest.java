@@ -212,6 +212,7 @@ class ManualScriptsTest {
     void patchTakesTheInstanceOutAndPutsItBack() throws IOException {
         String web = moto.classic();
         String id = member(web);
+        String partner = member(web);
         Path log = command("patch");
 
         InProcess.Run run = shell("patch.jsh", id).run();
@@ -219,7 +220,7 @@ class ManualScriptsTest {
         output(run);
         assertThat(run.err()).containsSubsequence(": deregistered", ": drained", ": registered", ": in service");
         assertThat(log).hasContent("ran " + id);
-        assertThat(moto.members(web)).containsExactly(id);
+        assertThat(moto.members(web)).containsExactlyInAnyOrder(id, partner);
     }
 
     @Test

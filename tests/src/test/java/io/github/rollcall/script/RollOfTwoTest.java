@@ -103,7 +103,7 @@ class RollOfTwoTest {
         Result run = roll();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(75);
-        assertThat(run.err()).contains("i-2 is the only instance", "restore another member before the next run");
+        assertThat(run.err()).contains("i-2 is the only instance", "restore another member");
         assertThat(world.aws.calls("DeregisterTargets")).hasSize(1);
         assertThat(world.aws.elapsed()).isBetween(TIMEOUT, TIMEOUT.plusMinutes(1));
     }
@@ -186,14 +186,14 @@ class RollOfTwoTest {
     }
 
     @Test
-    void aGroupOfOneInstanceWithTwoPortsIsRolled() {
+    void aGroupOfOneInstanceWithTwoPortsIsNotEmptied() {
         api.deregister(FIRST).register(new Member("i-2", 9090));
         world.simulation.sleep(TIMEOUT);
 
         Result run = roll();
 
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(deployed).containsExactly("i-2");
+        assertThat(run.exit()).as("%s", run).isEqualTo(75);
+        assertThat(world.aws.calls("DeregisterTargets")).isEmpty();
     }
 
     @Test

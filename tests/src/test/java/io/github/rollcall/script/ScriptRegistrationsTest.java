@@ -214,7 +214,7 @@ class ScriptRegistrationsTest {
     }
 
     @Test
-    void theLastHealthyMemberIsKeptUnlessItIsTheOnlyOne() {
+    void theLastHealthyMemberIsKeptUnlessTakeOutGetsAList() {
         api.failHealthChecks("i-2");
         assertEnds(patch("i-1"), 75, "i-1:8080 is the last healthy member", "i-2:8080 is out of service");
         api.deregister(SECOND);
@@ -223,7 +223,7 @@ class ScriptRegistrationsTest {
 
         world.simulation.sleep(TIMEOUT);
 
-        assertEnds(patch("i-1"), 0, "warning: no healthy member remains");
+        assertEnds(patch("i-1"), 75, "i-1:8080 is the last healthy member");
         assertEnds(world.run(rc -> rc.takeOut(rc.members("tg/api"), TIMEOUT)), 0, "warning: no healthy member remains");
     }
 
@@ -404,7 +404,7 @@ class ScriptRegistrationsTest {
         assertEnds(loop(() -> seen.add(api.state("i-1"))), 0);
 
         assertThat(seen).containsExactly(State.ABSENT, State.HEALTHY);
-        assertEnds(failed, 3, "stays out", REMEDY);
+        assertEnds(failed, 3, "was not put back", REMEDY);
     }
 
     @Test
@@ -532,7 +532,7 @@ class ScriptRegistrationsTest {
     void anInstanceThatIsOutOfAnotherLoadBalancerComesFirst() {
         aws.targetGroup("green").with("i-1", "i-2");
         world.run(rc -> rc.takeOut(List.of(Registration.of("tg/green", "i-1")), TIMEOUT));
-        aws.targetGroup("blue").with("i-2");
+        aws.targetGroup("blue").with("i-2", "i-3");
         world.run(rc -> rc.whileOut(List.of(Registration.of("tg/blue", "i-2")), TIMEOUT, () -> {
             throw new SimulatedScripts.Kill();
         }));

@@ -61,6 +61,18 @@ class ShippedScriptsTest {
     }
 
     @Test
+    void drainNodeKeepsTheLastMember() {
+        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+
+        InProcess.Run first = operator("drain-node.java", FIRST).run();
+        InProcess.Run last = operator("drain-node.java", SECOND).run();
+
+        assertThat(first.exit()).as("%s", first).isZero();
+        assertThat(last.exit()).as("%s", last).isEqualTo(75);
+        assertThat(api.registered()).containsExactly(new Member(SECOND, 8080));
+    }
+
+    @Test
     void aRetryOfAFailedRollStartsWithTheMemberThatIsOut() {
         Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
 

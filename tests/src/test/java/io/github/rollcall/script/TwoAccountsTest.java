@@ -54,7 +54,9 @@ class TwoAccountsTest {
 
     private static Balancer web(SimulatedScripts account, String... ids) {
         Stream.of(ids).forEach(id -> account.hosts.put(id, new InstanceAddresses.Listed(false, Map.of())));
-        return account.aws.classic("web").with(ids);
+        Balancer web = account.aws.classic("web").with(ids);
+        // A script takes out the only member only if it is unhealthy.
+        return ids.length == 1 && ids[0].equals("i-p1") ? web.failHealthChecks(ids[0]) : web;
     }
 
     private void failInProduction(String id) {

@@ -1,5 +1,8 @@
 package io.github.rollcall.tests;
 
+import java.time.Duration;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.harness.aws.Balancer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.AwsProxy;
@@ -46,7 +49,7 @@ class OperatorTest {
     }
 
     private InProcess script(String name, String... args) {
-        return InProcess.script(SCRIPTS.resolve(name)).aws(moto.url()).args(args);
+        return InProcess.script(SCRIPTS.resolve(name)).aws(moto.url()).env("XDG_STATE_HOME", folder.toString()).args(args);
     }
 
     private void register(String web, List<String> ids) {
@@ -186,32 +189,26 @@ class OperatorTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(75);
         assertThat(moto.targets(api)).hasSize(1);
-        assertThat(run.err()).contains("false exited with 1").contains("stays out of " + api);
+        assertThat(run.err()).contains("false exited with 1").contains("tg/" + api + ": warning: stays out");
     }
 
     @Test
     void rollTargetGroupRegistersAgainWhatIsNotDrainedInTime() {
-        String id = instances(1).get(0);
-        String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
-        registerTargets(api, List.of(id));
-        try (AwsProxy aws = AwsProxy.before(moto)) {
-            aws.answer("DescribeTargetHealth", 5, AwsProxy.targetHealth(id, 8080, "healthy", "", ""))
-                    .answer(
-                            "DescribeTargetHealth",
-                            AwsProxy.ALWAYS,
-                            AwsProxy.targetHealth(id, 8080, "draining", "Target.DeregistrationInProgress", ""));
+        try (StrictAws aws = StrictAws.inRealTime().withoutLimits()) {
+            Balancer api = aws.ipTargetGroup("api").with("10.0.0.1", "10.0.0.2").deregistrationDelay(Duration.ofHours(1));
 
-            Run run = script("roll-target-group.java", "--timeout", "1s", api, "touch", folder.resolve("ran") + "")
+            Run run = script("roll-target-group.java", "--timeout", "1s", "api", "touch", folder.resolve("ran") + "")
                     .aws(aws.url())
                     .run();
 
             assertThat(run.exit()).as("%s", run).isEqualTo(75);
             assertThat(run.err())
                     .contains("is not drained in time (draining")
-                    .containsSubsequence("registered member=" + id, "is not in service in time");
+                    .containsSubsequence(": registered member=10.0.0.1", "is not in service in time");
+            assertThat(aws.calls("RegisterTargets")).isNotEmpty();
+            assertThat(api.state("10.0.0.2")).isEqualTo(Balancer.State.HEALTHY);
         }
         assertThat(folder.resolve("ran")).doesNotExist();
-        assertThat(moto.targets(api)).containsExactly(id + ":8080");
     }
 
     @Test

@@ -23,7 +23,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Level;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
@@ -51,7 +50,6 @@ public final class Rollcall implements AutoCloseable {
 
     private final ScriptOptions options;
     private final Clients clients;
-    private final AtomicBoolean hasRunCommand = new AtomicBoolean();
 
     /** A block of a script. It may throw checked exceptions. */
     @FunctionalInterface
@@ -185,6 +183,17 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
+     * Returns the given members of one instance or address, and its other registrations on the same ports, which are the same server.
+     * The ports of a classic load balancer are the instance ports of its listeners. The result is for {@code whileOut}, like that of
+     * {@link #registrations(String)}.
+     *
+     * @param timeout the time for which a failed request is retried
+     */
+    public List<Registration> withSameServer(List<Registration> members, Duration timeout) {
+        return clients.registrations().withSameServer(members, timeout);
+    }
+
+    /**
      * Drains an instance or address from every load balancer, and keeps it out until {@link #putBack(String)} is called. It refuses
      * whatever {@link #whileOut(String, Block)} refuses, and has the same timeout of 10 minutes. If the drain fails or a signal arrives
      * during it, the members are registered again. It warns if an earlier call holds the instance, because one {@code putBack} ends both.
@@ -206,6 +215,17 @@ public final class Rollcall implements AutoCloseable {
      */
     public void takeOut(List<Registration> members, Duration timeout) {
         clients.registrations().takeOut(members, timeout);
+    }
+
+    /**
+     * Deregisters members that are meant to stay out, as {@link #takeOut(List, Duration)} does, but keeps the last healthy member of each
+     * load balancer. If the drain fails or a signal arrives during it, the members are registered again.
+     *
+     * @param timeout the longest wait for all members, and the time for which a failed request is retried
+     * @throws RollcallException with 75 if no healthy member would remain
+     */
+    public void takeOutUnlessLast(List<Registration> members, Duration timeout) {
+        clients.registrations().takeOutUnlessLast(members, timeout);
     }
 
     /**
@@ -252,11 +272,11 @@ public final class Rollcall implements AutoCloseable {
 
     /**
      * Takes members out, waits for the drain, runs a block, and puts them back. If the drain fails or a signal arrives during it,
-     * the block does not run and the members are registered again. If the block fails, they stay out. A member that somebody else has
+     * the block does not run and the members are registered again. If the block fails, they are deregistered again and stay out. A member that somebody else has
      * deregistered since it was listed also stays out. If the list is empty, the block does not run.
      *
      * @param timeout the longest time for each step: a request with its retries, the drain, and the return to service
-     * @throws RollcallException with 75 if only unhealthy members, or members of a shifted zone, would remain; with 78 if a member is
+     * @throws RollcallException with 75 if no healthy member would remain outside a shifted zone; with 78 if a member is
      *     in a QUIC target group, or if the list is the result of {@link #registrations} for an instance that is in no load balancer
      */
     public void whileOut(List<Registration> members, Duration timeout, Block block) {
@@ -272,16 +292,13 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Runs a command with the script's standard streams, and waits for it. No shell is involved. The command does not inherit
-     * {@code --profile} or the shell's {@code --region}. The first call warns if its variables select something else.
+     * Runs a command with the script's standard streams, and waits for it. No shell is involved. The command gets this
+     * entry point's profile and region in {@code AWS_PROFILE} and {@code AWS_REGION}. Keys that would override that profile are removed.
      *
      * @throws RollcallException with the command's exit code, unless that is 0
      */
     public void run(String... command) {
-        if (!hasRunCommand.getAndSet(true)) {
-            options.uninheritedBy(System.getenv()).forEach(LOG::warn);
-        }
-        Commands.run(List.of(command));
+        Commands.run(List.of(command), options);
     }
 
     /**

@@ -20,6 +20,8 @@
  *   <li>A record acts only in its own account: {@code AccountRule}. Tested by {@code AccountRuleTest} and {@code TwoAccountsTest}.
  *   <li>A script puts back only the members that it took out: {@code MemberLookup}, {@code ChangedMember}. Tested by
  *       {@code ScriptsWithASecondActorTest}.
+ *   <li>A member whose block has failed is deregistered again: {@code RegistrationChange}, {@code BlockWatch}. Tested by
+ *       {@code SafeDefaultsTest}.
  *   <li>A script records a member before it deregisters that member: {@code RegistrationChange}, {@code DeregistrationRecords}.
  *       Tested by {@code ScriptRegistrationsTest}, {@code InterruptedScriptsTest}.
  * </ul>

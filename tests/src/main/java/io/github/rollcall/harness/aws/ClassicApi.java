@@ -40,6 +40,8 @@ final class ClassicApi extends Api implements ElasticLoadBalancingClient {
                         .map(balancer -> LoadBalancerDescription.builder()
                                 .loadBalancerName(balancer.name)
                                 .vpcId(StrictAws.VPC)
+                                .listenerDescriptions(description -> description.listener(listener ->
+                                        listener.loadBalancerPort(80).instancePort(8080)))
                                 .availabilityZones(StrictAws.ZONE)
                                 .instances(instances(balancer, time))
                                 .build())

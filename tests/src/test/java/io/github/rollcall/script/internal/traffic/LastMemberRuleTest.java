@@ -27,7 +27,7 @@ class LastMemberRuleTest {
             IN_SERVICE,     OUT_OF_SERVICE, false, LAST
             IN_SERVICE,     DRAINING,       false, LAST
             IN_SERVICE,     ABSENT,         true,  LAST
-            IN_SERVICE,     UNUSED,         false, ONLY
+            IN_SERVICE,     UNUSED,         false, LAST
             OUT_OF_SERVICE, OUT_OF_SERVICE, false, NOT_SERVING
             INITIAL,        IN_SERVICE,     true,  NOT_SERVING
             """)
@@ -40,7 +40,7 @@ class LastMemberRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"IN_SERVICE, LAST", "INITIAL, LAST", "OUT_OF_SERVICE, LAST", "UNUSED, ONLY"})
+    @CsvSource({"IN_SERVICE, LAST", "INITIAL, LAST", "OUT_OF_SERVICE, LAST", "UNUSED, LAST"})
     void aMemberOfAShiftedZoneCannotTakeOver(State other, Verdict expected) {
         List<MemberHealth> listed =
                 List.of(new MemberHealth(LEAVING, State.IN_SERVICE, "", ""), new MemberHealth(OTHER, other, "", ""));

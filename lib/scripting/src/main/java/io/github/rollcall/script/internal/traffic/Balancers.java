@@ -9,6 +9,7 @@ import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MembershipSearch;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
+import io.github.rollcall.script.Registration;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;
@@ -127,6 +128,19 @@ record Balancers(AwsClients aws, Hosts hosts) {
                                 || addresses.contains(row.health.member().id()))
                         .forEach(rows::add));
         return rows;
+    }
+
+    /** Returns the VPC in which a member's address is valid, or an empty string for an instance. */
+    String vpcOf(Registration member) {
+        if (IpAddress.canonical(member.id()) == null) {
+            return "";
+        }
+        String arn = named(member.balancer()).key();
+        return targetGroups().stream()
+                .filter(group -> group.targetGroupArn().equals(arn))
+                .flatMap(group -> Stream.ofNullable(group.vpcId()))
+                .findFirst()
+                .orElse("");
     }
 
     private static Optional<String> known(String vpc) {

@@ -45,8 +45,12 @@ record ChangedMember(Place place, Deregistration deregistration, Origin origin) 
         return origin == Origin.RECORDED || origin == Origin.LEFT_OUT;
     }
 
-    /** Fails if {@code whileOut} would have to register the member again, and could not. */
+    /** Fails if the member is expected back, and could not be registered again. */
     void checkThatItCanReturn() {
+        if (!deregistration.isTemporary()) {
+            warnIfItCannotReturn();
+            return;
+        }
         QuicGroups.problem(place.balancer()).filter(problem -> isOurs()).ifPresent(problem -> {
             throw RollcallException.withRemedy(
                     ExitCode.CONFIG,

@@ -173,7 +173,7 @@ final class DeregistrationRecords {
                     } else {
                         Log.of(record.balancer())
                                 .warn(
-                                        "stays out after the script stopped early; " + record.remedy(),
+                                        "was not put back, because the script stopped early; " + record.remedy(),
                                         "member",
                                         record.member());
                     }

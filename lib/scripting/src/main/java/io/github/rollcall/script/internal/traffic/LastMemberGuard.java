@@ -216,7 +216,6 @@ final class LastMemberGuard {
             }
         }
         for (View view : views) {
-            warnIfLast(view);
             warnOfOtherPorts(view);
             if (view.verdict() == Verdict.COVERED
                     && view.targets.stream()

@@ -19,10 +19,8 @@ final class LastMemberRule {
         NOT_SERVING,
         /** No other member is in service, but one may be soon. */
         NOT_YET,
-        /** The other members are unhealthy, are draining, are in a shifted zone, or were left out by a script. */
-        LAST,
-        /** There is no other member that could serve, as in a group of one. */
-        ONLY
+        /** There is no other member that could serve. */
+        LAST
     }
 
     private LastMemberRule() {}
@@ -58,12 +56,9 @@ final class LastMemberRule {
      * @param away the members that a script has recorded as temporarily out, whatever AWS reports about them
      */
     static Verdict judge(List<MemberHealth> listed, Set<Member> shifted, Set<Member> leaving, Set<Member> away) {
-        List<MemberHealth> others =
-                listed.stream().filter(one -> !leaving.contains(one.member())).toList();
-        List<MemberHealth> candidates = others.stream()
+        List<MemberHealth> reachable = listed.stream()
+                .filter(one -> !leaving.contains(one.member()))
                 .filter(one -> one.state() == State.INITIAL || one.state() == State.IN_SERVICE)
-                .toList();
-        List<MemberHealth> reachable = candidates.stream()
                 .filter(one -> !shifted.contains(one.member()))
                 .toList();
         if (reachable.stream().anyMatch(one -> one.state() == State.IN_SERVICE && !away.contains(one.member()))) {
@@ -72,13 +67,6 @@ final class LastMemberRule {
         if (listed.stream().noneMatch(one -> one.state() == State.IN_SERVICE && leaving.contains(one.member()))) {
             return Verdict.NOT_SERVING;
         }
-        if (!reachable.isEmpty()) {
-            return Verdict.NOT_YET;
-        }
-        boolean isOtherOut = !leaving.containsAll(away)
-                || !candidates.isEmpty()
-                || others.stream()
-                        .anyMatch(one -> one.state() == State.OUT_OF_SERVICE || one.state() == State.DRAINING);
-        return isOtherOut ? Verdict.LAST : Verdict.ONLY;
+        return reachable.isEmpty() ? Verdict.LAST : Verdict.NOT_YET;
     }
 }

@@ -9,6 +9,7 @@ import io.github.rollcall.tool.internal.ExitWatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -27,6 +28,9 @@ final class RegistrationChange {
 
     /** Holds the members that may be out, by key. The thread of a shutdown hook also reads it. */
     private final Map<String, ChangedMember> out = new ConcurrentSkipListMap<>();
+
+    /** Is present from the start of a block until that block has succeeded. */
+    private volatile Optional<BlockWatch> unfinishedBlock = Optional.empty();
 
     RegistrationChange(ScriptClock clock, DeregistrationRecords records, Traffic traffic) {
         this.clock = clock;
@@ -57,14 +61,18 @@ final class RegistrationChange {
     void whileOut(List<ChangedMember> targets, Runnable block) {
         watched(() -> {
             List<ChangedMember> current = drainIfSafe(targets, "the block did not run");
-            block.run();
+            BlockWatch watch = new BlockWatch(current);
+            unfinishedBlock = Optional.of(watch);
+            watch.during(clock.time(), block);
+            unfinishedBlock = Optional.empty();
             exit.finishOnExit();
-            giveBack(latest(current), this::stateAfterTheBlock);
+            giveBack(latest(current), one -> stateAfterTheBlock(one, watch));
         });
     }
 
     /** Drains the members as {@link #whileOut} does, and keeps them out. */
     void hold(List<ChangedMember> targets) {
+        traffic.throwFailures();
         targets.forEach(this::warnIfHeld);
         watched(() -> {
             for (ChangedMember one : drainIfSafe(targets, "takeOut did not finish")) {
@@ -104,16 +112,9 @@ final class RegistrationChange {
         return current;
     }
 
-    /** A registration during the block is only a warning, because a restarted service often registers itself. */
-    private TrafficState stateAfterTheBlock(ChangedMember one) {
-        TrafficState state = traffic.stateOf(one);
-        if (state.isRegistered()) {
-            one.log()
-                    .warn(
-                            "was registered again during the block, and may have received traffic",
-                            "member",
-                            one.member());
-        } else if (state == TrafficState.UNKNOWN) {
+    private TrafficState stateAfterTheBlock(ChangedMember one, BlockWatch watch) {
+        TrafficState state = watch.noting(one, traffic.stateOf(one));
+        if (state == TrafficState.UNKNOWN) {
             one.log().warn("cannot tell whether it stayed out during the block", "member", one.member());
         }
         return state;
@@ -252,8 +253,41 @@ final class RegistrationChange {
         for (String key : List.copyOf(out.keySet())) {
             ChangedMember one = out.remove(key);
             if (one != null) {
-                String state = one.deregistration().isReturning() ? "is not confirmed to be back" : "stays out";
+                String state = unfinishedBlock
+                        .map(watch -> keepOut(one, watch))
+                        .orElse(one.deregistration().isReturning() ? "is not confirmed to be back" : "stays out");
                 one.log().warn(state + "; " + records.remedy(one.deregistration()), "member", one.member());
+            }
+        }
+    }
+
+    /**
+     * Deregisters a member again after its block has failed, and returns its state in words. The request is also sent if the member
+     * seems to be out, because a read can be older than a registration by the block.
+     */
+    private String keepOut(ChangedMember one, BlockWatch watch) {
+        // The AWS SDK makes no request on an interrupted thread.
+        boolean wasInterrupted = Thread.interrupted();
+        TrafficState state = watch.read(one);
+        try {
+            Runnable deregister = () -> one.place().balancer().deregister(List.of(one.member()));
+            if (state.isRegistered() && !wasInterrupted && !exit.isExiting()) {
+                traffic.retry().run(deregister);
+            } else {
+                deregister.run();
+            }
+            if (state == TrafficState.DRAINED) {
+                return "stays out";
+            }
+            records.save(one.deregistration().deregisteredAt(clock.time().instant()));
+            return "was deregistered again, and stays out";
+        } catch (RollcallException e) {
+            return state == TrafficState.DRAINED
+                    ? "stays out"
+                    : "may be in service, because it could not be deregistered again (" + e.getMessage() + ")";
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
             }
         }
     }

@@ -3,6 +3,7 @@ package io.github.rollcall.script.internal.traffic;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.script.Registration;
 import io.github.rollcall.script.internal.traffic.AccountRule.Verdict;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +29,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -183,6 +187,29 @@ public final class ScriptRegistrations {
         return found;
     }
 
+    /** Adds the other registrations of the members' host that have one of their ports, including those that a script left out. */
+    public List<Registration> withSameServer(List<Registration> members, Duration timeout) {
+        if (members.stream().map(Registration::id).distinct().count() != 1) {
+            throw new RollcallException(ExitCode.USAGE, "expected the members of one instance or address");
+        }
+        Retry retry = new Traffic(clock, balancers.hosts(), timeout).retry();
+        Registration first = members.get(0);
+        SearchResult found = search(owner(first.id(), retry.get(() -> balancers.vpcOf(first))), retry);
+        ServerPorts serverPorts = new ServerPorts(balancers.aws());
+        Function<Registration, Set<Integer>> portsOf = one -> retry.get(() -> serverPorts.of(
+                BalancerName.normalize(one.balancer(), balancers.aws()::region), new Member(one.id(), one.port())));
+        Set<Integer> ports = members.stream().map(portsOf).flatMap(Set::stream).collect(Collectors.toSet());
+        Predicate<Registration> isSameServer = one -> !Collections.disjoint(portsOf.apply(one), ports);
+        return new SearchResult(
+                found.owner(),
+                found.time(),
+                Stream.concat(members.stream(), found.stream().filter(isSameServer))
+                        .toList(),
+                found.leftOut().stream()
+                        .filter(record -> !record.isHeld() && isSameServer.test(record.asRegistration()))
+                        .toList());
+    }
+
     private static Owner owner(String instance, String vpc) {
         String address = IpAddress.canonical(instance);
         if (address == null && !instance.matches("i-[0-9a-zA-Z]{1,40}")) {
@@ -211,6 +238,16 @@ public final class ScriptRegistrations {
 
     /** Deregisters the members and waits for their drain. */
     public void takeOut(List<Registration> members, Duration timeout) {
+        takeOut(members, timeout, RegistrationChange::takeOut);
+    }
+
+    /** Deregisters the members under the rules of {@code whileOut}, without expecting them back. */
+    public void takeOutUnlessLast(List<Registration> members, Duration timeout) {
+        takeOut(members, timeout, RegistrationChange::hold);
+    }
+
+    private void takeOut(
+            List<Registration> members, Duration timeout, BiConsumer<RegistrationChange, List<ChangedMember>> work) {
         Traffic traffic = new Traffic(clock, balancers.hosts(), timeout);
         List<Deregistration> leftOut = members instanceof SearchResult found ? found.leftOut() : List.of();
         if (members.isEmpty() && leftOut.isEmpty()) {
@@ -227,7 +264,7 @@ public final class ScriptRegistrations {
                     .filter(old -> records.accountOf(old) == Verdict.OURS)
                     .forEach(records::forget);
         }
-        new RegistrationChange(clock, records, traffic).takeOut(targets);
+        work.accept(new RegistrationChange(clock, records, traffic), targets);
     }
 
     /** An empty list is normal, as that of the unhealthy members on a healthy day. An empty search may be a mistyped ID. */
