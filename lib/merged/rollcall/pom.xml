@@ -168,7 +168,6 @@
                     io/github/rollcall/etcd/EtcdState.java,
                     io/github/rollcall/etcd/EtcdStatus.java,
                     io/github/rollcall/etcd/EtcdTransaction.java,
-                    io/github/rollcall/etcd/KeyChecksum.java,
                     io/github/rollcall/etcd/LeaderElection.java,
                     io/github/rollcall/etcd/Lease.java,
                     io/github/rollcall/etcd/LeasedKeys.java,

@@ -55,7 +55,6 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
  * replaces a key from a boto file that AWS does not know.
  */
 @NullMarked
-@SuppressWarnings("InvalidBlockTag") // Javadoc allows @hidden on a method, but Error Prone does not know that.
 public final class AwsClients {
     /**
      * The settings that override the environment.
