@@ -1,21 +1,20 @@
 package io.github.rollcall.tests;
 
-import java.time.Duration;
-import io.github.rollcall.harness.aws.StrictAws;
-import io.github.rollcall.harness.aws.Balancer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,7 +48,10 @@ class OperatorTest {
     }
 
     private InProcess script(String name, String... args) {
-        return InProcess.script(SCRIPTS.resolve(name)).aws(moto.url()).env("XDG_STATE_HOME", folder.toString()).args(args);
+        return InProcess.script(SCRIPTS.resolve(name))
+                .aws(moto.url())
+                .env("XDG_STATE_HOME", folder.toString())
+                .args(args);
     }
 
     private void register(String web, List<String> ids) {
@@ -195,7 +197,8 @@ class OperatorTest {
     @Test
     void rollTargetGroupRegistersAgainWhatIsNotDrainedInTime() {
         try (StrictAws aws = StrictAws.inRealTime().withoutLimits()) {
-            Balancer api = aws.ipTargetGroup("api").with("10.0.0.1", "10.0.0.2").deregistrationDelay(Duration.ofHours(1));
+            Balancer api =
+                    aws.ipTargetGroup("api").with("10.0.0.1", "10.0.0.2").deregistrationDelay(Duration.ofHours(1));
 
             Run run = script("roll-target-group.java", "--timeout", "1s", "api", "touch", folder.resolve("ran") + "")
                     .aws(aws.url())

@@ -30,10 +30,17 @@ record LogLine(
         for (int i = 0; i + 1 < details.length; i += 2) {
             Object value = details[i + 1];
             if (value != null) {
-                map.put((String) details[i], value instanceof Duration d ? Durations.format(d) : value.toString());
+                String text = value instanceof Duration d ? Durations.format(d) : value.toString();
+                map.put((String) details[i], Printable.withoutCredentials(text));
             }
         }
-        return new LogLine(format, Instant.now(), level, subject, event, map);
+        return new LogLine(
+                format,
+                Instant.now(),
+                level,
+                Printable.withoutCredentials(subject),
+                Printable.withoutCredentials(event),
+                map);
     }
 
     private LogLine shortened(int most) {

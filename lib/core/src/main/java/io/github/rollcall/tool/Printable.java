@@ -1,6 +1,7 @@
 package io.github.rollcall.tool;
 
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /** Makes text from outside safe to print on one line of a terminal or log, with invisible characters made visible. */
@@ -10,7 +11,15 @@ public final class Printable {
     private static final int ZERO_WIDTH_JOINER = 0x200D;
     private static final int ZERO_WIDTH_NON_JOINER = 0x200C;
 
+    /** Matches the user of a URL, or the user and a password that may contain any character except white space. */
+    private static final Pattern CREDENTIALS = Pattern.compile("://(?:[^\\s/:]{0,1000}:\\S{0,4000}|[^\\s/]{0,4000})@");
+
     private Printable() {}
+
+    /** Removes the user and the password or token from every URL in a text. Log lines, failures and findings all pass through here. */
+    public static String withoutCredentials(String text) {
+        return text.indexOf('@') < 0 ? text : CREDENTIALS.matcher(text).replaceAll("://");
+    }
 
     /**
      * Replaces control and other invisible characters with escapes such as {@code \r}, {@code \n}, {@code \t} and
@@ -32,8 +41,10 @@ public final class Printable {
         return shown.toString();
     }
 
-    /** Returns the text escaped and in single quotes, for a message. Text beyond 200 characters is left out. */
-    public static String quote(String text) {
+    /** Returns a value escaped and in single quotes, for a message. A URL's credentials and text beyond 200 characters are left out. */
+    public static String quote(String value) {
+        // The end of the value is known here, so a password may also contain white space.
+        String text = withoutCredentials(value.replaceFirst("(?s)^(\\w+://)[^/:@]*:.*@", "$1"));
         if (text.codePointCount(0, text.length()) <= LONGEST_QUOTE) {
             return "'" + escape(text) + "'";
         }

@@ -26,7 +26,7 @@ public final class RollcallException extends RuntimeException {
     }
 
     private RollcallException(int exit, String problem, String remedy, Throwable cause) {
-        super(remedy.isEmpty() ? problem : problem + "; " + remedy, cause);
+        super(Printable.withoutCredentials(String.valueOf(problem)) + (remedy.isEmpty() ? "" : "; " + remedy), cause);
         this.exit = exit;
         this.remedy = remedy;
     }

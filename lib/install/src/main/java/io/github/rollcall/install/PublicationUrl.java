@@ -1,6 +1,5 @@
 package io.github.rollcall.install;
 
-import io.github.rollcall.install.internal.GitRemote;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
@@ -32,7 +31,7 @@ record PublicationUrl(String base) {
         if (!base.matches("https?://[\\w.:\\[\\]-]+(/[^?#<>&\"\\s]*)?")) {
             throw new RollcallException(
                     ExitCode.USAGE,
-                    option + " is " + Printable.quote(GitRemote.withoutCredentials(url))
+                    option + " is " + Printable.quote(url)
                             + ": expected a URL such as https://rollcall.example.com/tools, without credentials or a query");
         }
         return new PublicationUrl(base);

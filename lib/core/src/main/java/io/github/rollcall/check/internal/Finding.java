@@ -1,6 +1,7 @@
 package io.github.rollcall.check.internal;
 
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import org.jspecify.annotations.NullMarked;
 
@@ -13,6 +14,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Finding(Result result, String detail, String remedy, int exit) {
+    /** Removes the credentials from any URL. */
+    public Finding {
+        detail = Printable.withoutCredentials(detail);
+        remedy = Printable.withoutCredentials(remedy);
+    }
+
     /** The values of the report's result column. */
     public enum Result {
         OK("ok"),

@@ -1,6 +1,7 @@
 package io.github.rollcall.install.internal;
 
 import io.github.rollcall.tool.CallerEnvironment;
+import io.github.rollcall.tool.Printable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,7 +60,7 @@ public final class Git {
     /** Returns git's first error line. The lines after it are general advice. */
     private static String reason(Path errors) throws IOException {
         String text = new String(Files.readAllBytes(errors), StandardCharsets.UTF_8).strip();
-        return GitRemote.withoutCredentials(text.lines()
+        return Printable.withoutCredentials(text.lines()
                 .map(String::strip)
                 .filter(line -> line.startsWith("fatal:") || line.startsWith("error:") || line.startsWith("! "))
                 .findFirst()

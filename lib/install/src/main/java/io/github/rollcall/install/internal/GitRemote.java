@@ -35,8 +35,7 @@ public record GitRemote(String url) {
     public static GitRemote of(String option, String address) {
         if (address.isBlank() || address.startsWith("-") || address.chars().anyMatch(Character::isISOControl)) {
             throw new RollcallException(
-                    ExitCode.USAGE,
-                    option + " is " + Printable.quote(withoutCredentials(address)) + ": expected a git URL");
+                    ExitCode.USAGE, option + " is " + Printable.quote(address) + ": expected a git URL");
         }
         Path local = Path.of(address);
         return new GitRemote(Files.isDirectory(local) ? local.toAbsolutePath().toString() : address);
@@ -65,7 +64,7 @@ public record GitRemote(String url) {
     /** Returns the repository's web page, if the address is an HTTPS URL or is on a well-known host. */
     public Optional<String> webPage() {
         if (url.startsWith("https://")) {
-            return Optional.of(trimmed(withoutCredentials(url)));
+            return Optional.of(trimmed(Printable.withoutCredentials(url)));
         }
         return onKnownHost().map(address -> "https://" + address.group(1) + "/" + trimmed(address.group(2)));
     }
@@ -85,13 +84,8 @@ public record GitRemote(String url) {
         return path.replaceFirst("(\\.git)?/?$", "");
     }
 
-    /** Removes the user and the password or token from every URL in a text. */
-    public static String withoutCredentials(String text) {
-        return text.replaceAll("://[^/\\s]*@", "://");
-    }
-
     @Override
     public String toString() {
-        return withoutCredentials(url);
+        return Printable.withoutCredentials(url);
     }
 }

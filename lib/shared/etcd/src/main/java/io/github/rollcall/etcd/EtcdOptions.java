@@ -63,14 +63,12 @@ public final class EtcdOptions extends OptionGroup {
         }
         String source = variable("ETCDCTL_ENDPOINTS") != null ? "ETCDCTL_ENDPOINTS" : "ETCD_HOST";
         String texts = Objects.requireNonNullElse(variable(source), DEFAULT);
-        return Stream.of(texts.split(",")).map(text -> url(source, text)).toList();
+        return urls(source, List.of(texts.split(","))).toList();
     }
 
     /** Those that {@code --endpoints} names, whatever variables say; none without it. */
     public List<URI> endpointsOfOption() {
-        return Stream.concat(
-                        endpoints.stream().map(text -> url("--endpoints", text)),
-                        hosts.stream().map(text -> url("-etcd-host", text)))
+        return Stream.concat(urls("--endpoints", endpoints), urls("-etcd-host", hosts))
                 .toList();
     }
 
@@ -78,12 +76,17 @@ public final class EtcdOptions extends OptionGroup {
         return Diagnosis.mayEndWith(usage(problem + "; " + remedy), remedy);
     }
 
+    /** A comma in a password splits the URL, so no part is quoted in a message before all parts have been checked. */
+    private Stream<URI> urls(String source, List<String> parts) {
+        if (parts.stream().anyMatch(part -> part.contains("@"))) {
+            throw usage(source + " has a user or a password in a URL", "use --user and ETCDCTL_PASSWORD");
+        }
+        return parts.stream().map(part -> url(source, part));
+    }
+
     private URI url(String source, String given) {
         String text = given.strip();
         String scheme = trust() == null && certificate() == null ? "http://" : "https://";
-        if (text.contains("@")) {
-            throw usage(source + " has a user or a password in a URL", "use --user and ETCDCTL_PASSWORD");
-        }
         try {
             URI url = URI.create(text.contains("://") ? text : scheme + text);
             if (url.getHost() == null && String.valueOf(url.getAuthority()).contains("_")) {
