@@ -132,10 +132,14 @@ public record ClusterObserver(
         return prober.probe(places(known), isOffering ? known.peerUrl() : null);
     }
 
-    /** A port that is probed with the wrong scheme lists no members, so the other schemes are tried after such responses. */
+    /**
+     * A port that is probed with the wrong scheme lists no members, so the other schemes are tried after such responses. A member
+     * that has served knows its schemes.
+     */
     private EtcdUrls schemes(ClusterView known, List<ProbeResult> found, boolean isOffering) {
         EtcdUrls other = SchemeRules.alternative(options, known.urls());
         boolean mayHaveOtherSchemes = !other.equals(known.urls())
+                && known.data().startedMember().isEmpty()
                 && listed(found).findAny().isEmpty()
                 && found.stream().anyMatch(probe -> probe.problem() != null);
         List<ProbeResult> evidence = mayHaveOtherSchemes ? probeGroup(known.withUrls(other), isOffering) : found;
