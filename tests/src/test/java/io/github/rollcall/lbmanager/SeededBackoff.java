@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Random;
 
 /** Draws delays with full jitter, as lbmanager does, but draws the same delays in every run. */
-final class SeededBackoff implements ReconcileLoop.Backoff {
+public final class SeededBackoff implements ReconcileLoop.Backoff {
     private final Random random = new Random(1);
 
     @Override

@@ -9,11 +9,11 @@ import org.jspecify.annotations.NullMarked;
  * default wait would use up the 10 seconds that Docker allows for a stop.
  */
 @NullMarked
-final class AbruptStop {
+public final class AbruptStop {
     private AbruptStop() {}
 
     /** Returns the warning for a daemon that runs a command, or nothing if a stop waits. */
-    static Optional<Finding> warning(TimingOptions timing) {
+    public static Optional<Finding> warning(TimingOptions timing) {
         if (timing.drainsSoftly() || !timing.drainTimeout.isZero() || !timing.linger.isZero()) {
             return Optional.empty();
         }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The current work on one target, which is a registration or a departure. Any thread may read its state. */
 @NullMarked
-sealed interface Activity permits TargetRegistration, TargetRoute {
+public sealed interface Activity permits TargetRegistration, TargetRoute {
     Target target();
 
     /** Returns why the last attempt failed, or null if it succeeded. */

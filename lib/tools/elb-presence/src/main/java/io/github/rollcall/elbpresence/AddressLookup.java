@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
  * several VPCs have it.
  */
 @NullMarked
-final class AddressLookup {
+public final class AddressLookup {
     /** A host without a route to EC2 must not use up the time that a waiting hook provides. */
     private static final Duration UNREACHABLE_PATIENCE = Duration.ofSeconds(90);
 
@@ -58,28 +58,28 @@ final class AddressLookup {
     }
 
     /** Returns the lookup for a command line. An address that is given is the only one that counts. */
-    static AddressLookup of(AwsClients aws, IdentityOptions identity, Timeline timeline) {
+    public static AddressLookup of(AwsClients aws, IdentityOptions identity, Timeline timeline) {
         return identity.isInstanceIdGiven() || identity.isPrivateIpGiven()
                 ? inEc2(aws, timeline)
                 : new AddressLookup(id -> InstanceAddresses.find(aws, id), Optional.of(identity.metadata()), timeline);
     }
 
     /** Returns the VPC of the primary network interface. The metadata service knows it only for this host. */
-    static Optional<String> vpc(IdentityOptions identity) {
+    public static Optional<String> vpc(IdentityOptions identity) {
         return identity.isInstanceIdGiven() ? Optional.empty() : new OwnInterfaces(identity.metadata()).vpc();
     }
 
-    static boolean hasAddress(InstanceIdentity instance) {
+    public static boolean hasAddress(InstanceIdentity instance) {
         return instance.privateIp() != null || instance.ipv6() != null;
     }
 
     /** Sets whether the result decides about a termination hook. */
-    void setForHook(boolean isForHook) {
+    public void setForHook(boolean isForHook) {
         this.isForHook = isForHook;
     }
 
     /** Returns true if the last error is permanent only because EC2 has been unreachable for too long. */
-    boolean hasGivenUp() {
+    public boolean hasGivenUp() {
         return hasGivenUp;
     }
 
@@ -88,7 +88,7 @@ final class AddressLookup {
      *
      * @throws RollcallException if they are unknown
      */
-    Map<String, Set<String>> find(InstanceIdentity instance) {
+    public Map<String, Set<String>> find(InstanceIdentity instance) {
         if (hasAddress(instance)) {
             return ownMetadata
                     .map(metadata -> new OwnInterfaces(metadata).addresses())

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param retryAt when the next attempt is made, or null if that is not known
  */
 @NullMarked
-record Failure(RollcallException why, Failure.Kind kind, @Nullable Instant retryAt) {
+public record Failure(RollcallException why, Failure.Kind kind, @Nullable Instant retryAt) {
     /** What a failure means for the daemon. */
-    enum Kind {
+    public enum Kind {
         /** The error can pass, or the instance may be registered, so the daemon keeps trying. */
         RETRIED,
         /** The target is missing or refuses the calls. It does not delay readiness, and is still retried. */
@@ -26,7 +26,7 @@ record Failure(RollcallException why, Failure.Kind kind, @Nullable Instant retry
     }
 
     /** Whether this process has registered the instance with a target, or has found it registered. */
-    enum Contact {
+    public enum Contact {
         NEVER_REGISTERED,
         MAY_BE_REGISTERED
     }
@@ -36,7 +36,7 @@ record Failure(RollcallException why, Failure.Kind kind, @Nullable Instant retry
      *
      * @param previous the failure of the previous attempt, or null if that attempt succeeded
      */
-    static Kind classify(
+    public static Kind classify(
             RollcallException error,
             Contact contact,
             @Nullable Failure previous,
@@ -54,11 +54,11 @@ record Failure(RollcallException why, Failure.Kind kind, @Nullable Instant retry
     }
 
     /** Returns a failure that has no effect on the daemon's readiness or exit. */
-    static Failure of(RollcallException why) {
+    public static Failure of(RollcallException why) {
         return new Failure(why, Kind.RETRIED, null);
     }
 
-    String message() {
+    public String message() {
         return String.valueOf(why.getMessage());
     }
 }

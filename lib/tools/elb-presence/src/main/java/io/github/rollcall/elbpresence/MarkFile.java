@@ -19,13 +19,13 @@ import org.jspecify.annotations.NullMarked;
  * long as this process. Thread-safe.
  */
 @NullMarked
-final class MarkFile {
+public final class MarkFile {
     private final Log log;
     private final Optional<Path> file;
     private volatile String line = "";
 
     /** Reads the file with this name. */
-    MarkFile(Map<String, String> environment, String name, Log log) {
+    public MarkFile(Map<String, String> environment, String name, Log log) {
         this.log = log;
         file = locate(environment, name);
         withFile(path -> line = Files.exists(path) ? Files.readString(path).strip() : "");
@@ -40,19 +40,19 @@ final class MarkFile {
     }
 
     /** Returns an empty string if the mark is not set. */
-    String line() {
+    public String line() {
         return line;
     }
 
     /** Does not wait for the disk, because that would delay a deregistration or a restart. */
-    void set(String text) {
+    public void set(String text) {
         if (!line.equals(text)) {
             line = text;
             withFile(path -> StateFile.at(path).writeWithoutSync((text + "\n").getBytes(UTF_8)));
         }
     }
 
-    void clear() {
+    public void clear() {
         line = "";
         withFile(Files::deleteIfExists);
     }

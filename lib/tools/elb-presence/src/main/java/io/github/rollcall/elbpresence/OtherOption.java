@@ -6,11 +6,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Suggests {@code --target-group} for a name that {@code --elb} does not find, and the reverse. */
 @NullMarked
-final class OtherOption {
+public final class OtherOption {
     private OtherOption() {}
 
     /** Adds the suggestion if AWS did not find a load balancer or target group. Other errors are returned unchanged. */
-    static RollcallException suggest(RollcallException error) {
+    public static RollcallException suggest(RollcallException error) {
         String advice =
                 switch (AwsErrors.code(error)) {
                     case "LoadBalancerNotFound" ->

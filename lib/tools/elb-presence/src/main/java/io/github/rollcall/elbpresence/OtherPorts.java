@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * Thread-safe.
  */
 @NullMarked
-final class OtherPorts {
+public final class OtherPorts {
     private final Map<Target, Ref> groups = new ConcurrentHashMap<>();
     private final Map<Target, List<Integer>> registered = new ConcurrentHashMap<>();
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * kernel's boot ID, so the process ignores it after a reboot or in a machine image. Thread-safe.
  */
 @NullMarked
-final class OutageMark {
+public final class OutageMark {
     /** This covers the stop and the start of the service. A later start is not part of that restart. */
     private static final Duration VALIDITY = Duration.ofMinutes(5);
 
@@ -28,13 +28,13 @@ final class OutageMark {
     private final Timeline timeline;
 
     /** Reads the mark of a process with these variables and this root folder. */
-    OutageMark(Map<String, String> environment, Path root, Timeline timeline) {
+    public OutageMark(Map<String, String> environment, Path root, Timeline timeline) {
         this.file = new MarkFile(environment, ".restarted-in-outage", Log.of("elb-presence"));
         this.root = root;
         this.timeline = timeline;
     }
 
-    boolean isValid() {
+    public boolean isValid() {
         Matcher mark = BOOT_AND_SECOND.matcher(file.line());
         return mark.matches()
                 && bootId().equals(Optional.of(mark.group(1)))
@@ -46,7 +46,7 @@ final class OutageMark {
     }
 
     /** Accesses the disk only if the mark is set. */
-    void clear() {
+    public void clear() {
         if (!file.line().isEmpty()) {
             file.clear();
         }

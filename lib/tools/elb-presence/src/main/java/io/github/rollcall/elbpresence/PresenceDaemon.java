@@ -30,7 +30,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Keeps the instance registered and runs the command. {@link ServiceSequence} decides when and how it leaves. For one run. */
 @NullMarked
-final class PresenceDaemon implements Participant {
+public final class PresenceDaemon implements Participant {
     /** With {@code --http}, the health is refreshed at least this often. */
     private static final Duration STATUS_REFRESH = Duration.ofMinutes(5);
 
@@ -61,7 +61,7 @@ final class PresenceDaemon implements Participant {
     /** The value is present if no target can be used until an operator changes something. The daemon then exits. */
     private volatile Optional<RollcallException> refusal = Optional.empty();
 
-    PresenceDaemon(
+    public PresenceDaemon(
             TargetSet targets,
             TimingOptions timing,
             Shutdown shutdown,
@@ -91,7 +91,7 @@ final class PresenceDaemon implements Participant {
     }
 
     /** Runs until a stop is requested and the instance has left, and returns the exit code. */
-    int run(List<String> commandLine) {
+    public int run(List<String> commandLine) {
         if (!commandLine.isEmpty() && !shutdown.isRequested()) {
             // The command can use up the limit on threads. A departure needs one for each target, and one for its
             // warning. A wait for a turn needs one more.

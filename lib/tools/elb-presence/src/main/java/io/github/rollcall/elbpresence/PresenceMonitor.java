@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Presents the daemon's state for {@code --http}. Thread-safe. */
 @NullMarked
-final class PresenceMonitor implements Monitored {
+public final class PresenceMonitor implements Monitored {
     private final PresenceDaemon daemon;
     private final Lifecycle lifecycle;
     private final Map<String, LongAdder> awsCalls;
     private final Shutdown shutdown;
     private final ChangeHistory changes;
 
-    PresenceMonitor(
+    public PresenceMonitor(
             PresenceDaemon daemon,
             Lifecycle lifecycle,
             Map<String, LongAdder> awsCalls,

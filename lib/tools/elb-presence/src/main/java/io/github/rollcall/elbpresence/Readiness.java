@@ -13,20 +13,20 @@ import org.jspecify.annotations.NullMarked;
 
 /** Tells the log and systemd, once per period of presence, that the instance is ready. One thread at a time may announce it. */
 @NullMarked
-final class Readiness {
+public final class Readiness {
     private final List<TargetRegistration> registrations;
     private final Monitoring monitoring;
     private final Log log;
     private volatile boolean isAnnounced;
 
-    Readiness(List<TargetRegistration> registrations, Monitoring monitoring, Log log) {
+    public Readiness(List<TargetRegistration> registrations, Monitoring monitoring, Log log) {
         this.registrations = registrations;
         this.monitoring = monitoring;
         this.log = log;
     }
 
     /** Announces readiness if at least one target works and every other target has settled or refuses. */
-    void announceIfReady() {
+    public void announceIfReady() {
         if (isAnnounced || !pending().isEmpty()) {
             return;
         }
@@ -39,12 +39,12 @@ final class Readiness {
         }
     }
 
-    boolean isAnnounced() {
+    public boolean isAnnounced() {
         return isAnnounced;
     }
 
     /** Returns true if some targets delay readiness, and all of these only wait for AWS. Any thread may call this. */
-    boolean isWaitingForAws() {
+    public boolean isWaitingForAws() {
         List<TargetRegistration> pending = pending();
         return !pending.isEmpty() && pending.stream().allMatch(TargetRegistration::isWaitingForAws);
     }
@@ -56,7 +56,7 @@ final class Readiness {
     }
 
     /** Returns the error with the highest exit code if no target can be used until an operator changes something. */
-    Optional<RollcallException> permanentRefusal() {
+    public Optional<RollcallException> permanentRefusal() {
         List<Failure> permanent = registrations.stream()
                 .map(TargetRegistration::failure)
                 .filter(Objects::nonNull)
@@ -68,7 +68,7 @@ final class Readiness {
     }
 
     /** Returns true if every target reports the instance in service. */
-    boolean isInServiceEverywhere() {
+    public boolean isInServiceEverywhere() {
         return registrations.stream().allMatch(TargetRegistration::isConfirmedInService);
     }
 

@@ -37,7 +37,7 @@ import org.jspecify.annotations.NullMarked;
  * a drain.
  */
 @NullMarked
-record RegisterCommand(
+public record RegisterCommand(
         TargetSet targets, TimingOptions timing, Shutdown shutdown, Lifecycle lifecycle, Timeline timeline) {
     /** A read is retried this long. Together with the wait before that read, this is one minute. */
     private static final Duration READ_PATIENCE = Duration.ofSeconds(50);
@@ -62,7 +62,7 @@ record RegisterCommand(
     }
 
     /** Returns the highest exit code of all targets. */
-    int run() {
+    public int run() {
         Duration wait = timing.serviceTimeout;
         Period period = Period.until(shutdown, timeline).orUntil(() -> lifecycle.presence() instanceof Presence.Absent);
         lifecycle.start(shutdown, presence -> period.wakeup().wake());

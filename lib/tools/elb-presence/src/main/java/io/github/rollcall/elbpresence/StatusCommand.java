@@ -9,9 +9,9 @@ import org.jspecify.annotations.NullMarked;
 
 /** The command {@code --status}, whose table {@code --dry-run} prints too. */
 @NullMarked
-record StatusCommand(TargetSet targets, TimingOptions timing) {
+public record StatusCommand(TargetSet targets, TimingOptions timing) {
     /** Returns the highest exit code of all targets. */
-    int run(TargetSet.WithoutAddress withoutAddress, StatusFormat format) {
+    public int run(TargetSet.WithoutAddress withoutAddress, StatusFormat format) {
         Map<Target, String> errors = new ConcurrentHashMap<>();
         int searchCode = targets.search(withoutAddress, timing.stopTimeout);
         int code = targets.forEach(target -> {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The output of {@code --status}. */
 @NullMarked
-enum StatusFormat {
+public enum StatusFormat {
     TABLE,
     /** The fields have the names that {@code lbmanager status --json} uses. A field whose value is unknown is left out. */
     JSON;

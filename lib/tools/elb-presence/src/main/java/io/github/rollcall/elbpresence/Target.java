@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * request does not delay a change.
  */
 @NullMarked
-final class Target {
+public final class Target {
     /** The load balancer as it was looked up, and the form in which this instance is its member. */
     private record Resolved(LoadBalancer loadBalancer, Member member) {}
 
@@ -80,7 +80,7 @@ final class Target {
      * @param finder looks up the load balancer
      * @param environment names the unit's state folder
      */
-    Target(
+    public Target(
             String label,
             Supplier<LoadBalancer> finder,
             Supplier<InstanceIdentity> identity,
@@ -133,17 +133,17 @@ final class Target {
     }
 
     /** Looks the load balancer up if necessary, and returns true if its members are IP addresses. */
-    boolean hasAddresses() {
+    public boolean hasAddresses() {
         return call(found -> IpAddress.canonical(found.member.id()) != null);
     }
 
-    MemberHealth refreshHealth() {
+    public MemberHealth refreshHealth() {
         long sequence = requests.incrementAndGet();
         return observe(sequence, call(found -> found.loadBalancer.health(found.member)));
     }
 
     /** Refreshes the health with one call that also lists the other ports on which the instance is registered. */
-    PortHealth refreshHealthOnAllPorts() {
+    public PortHealth refreshHealthOnAllPorts() {
         long sequence = requests.incrementAndGet();
         PortHealth ports = call(found -> found.loadBalancer.healthOnAllPorts(found.member));
         observe(sequence, ports.own());
@@ -151,7 +151,7 @@ final class Target {
     }
 
     /** Reads the health of every member, on any port. */
-    MemberListing listing() {
+    public MemberListing listing() {
         return call(found -> MemberListing.readAllPorts(found.loadBalancer));
     }
 
@@ -169,7 +169,7 @@ final class Target {
     }
 
     /** Registers the instance unless the period is over, and returns whether AWS has accepted a registration. */
-    boolean register(Period period) {
+    public boolean register(Period period) {
         return afterPreviousChange(() -> {
             try {
                 if (!change(period, found -> found.loadBalancer.register(List.of(found.member)))) {
@@ -192,7 +192,7 @@ final class Target {
     }
 
     /** Deregisters the instance unless the period is over, and returns whether AWS has accepted a deregistration. */
-    boolean deregister(Period period) {
+    public boolean deregister(Period period) {
         return afterPreviousChange(() -> {
             if (!change(period, this::markAndDeregister)) {
                 return false;
@@ -212,19 +212,19 @@ final class Target {
     }
 
     /** Returns true if this process or its predecessor has sent a deregistration that may still be in effect. */
-    boolean mayHaveLeft() {
+    public boolean mayHaveLeft() {
         Member own = member;
         return own != null && departure.isSetFor(own);
     }
 
     /** Returns true if {@link #mayHaveLeft} is true, and AWS has accepted that deregistration. */
-    boolean hasLeft() {
+    public boolean hasLeft() {
         Member own = member;
         return own != null && departure.isAcceptedFor(own);
     }
 
     /** Does nothing after the end of the period, because a new departure may have begun. */
-    void forgetDeparture(Period period) {
+    public void forgetDeparture(Period period) {
         afterPreviousChange(() -> {
             if (!period.isOver()) {
                 departure.clear();
@@ -245,12 +245,12 @@ final class Target {
     }
 
     /** Records that AWS has shown that the load balancer exists. */
-    void noteFound() {
+    public void noteFound() {
         wasFound = true;
     }
 
     /** Returns what this process knows about the target, apart from the current departure. */
-    Set<Premise> premises() {
+    public Set<Premise> premises() {
         Set<Premise> premises = EnumSet.noneOf(Premise.class);
         if (wasFound) {
             premises.add(Premise.FOUND_EARLIER);
@@ -281,12 +281,12 @@ final class Target {
     }
 
     /** Adds a change of this instance's membership to the status page. */
-    void addToHistory(String event, String outcome) {
+    public void addToHistory(String event, String outcome) {
         changes.add(label, event + " " + member, outcome);
     }
 
     /** Returns how long the load balancer drains a member, or nothing if that cannot be read. */
-    Optional<Duration> drainTime() {
+    public Optional<Duration> drainTime() {
         try {
             return refreshDrainTime();
         } catch (RollcallException e) {
@@ -296,51 +296,50 @@ final class Target {
     }
 
     /** Reads the deregistration delay, and throws a RollcallException if that fails. */
-    Optional<Duration> refreshDrainTime() {
+    public Optional<Duration> refreshDrainTime() {
         Optional<Duration> time = call(found -> found.loadBalancer.drainTime());
         knownDrainTime = time;
         return time;
     }
 
     /** Returns the deregistration delay as it was last read. It may have changed since. */
-    Optional<Duration> knownDrainTime() {
+    public Optional<Duration> knownDrainTime() {
         return knownDrainTime;
     }
 
     /** Returns a number from 0 to below 1, for jitter. */
-    double random() {
+    public double random() {
         return timeline.random();
     }
 
-    String label() {
+    public String label() {
         return label;
     }
 
-    Log log() {
+    public Log log() {
         return log;
     }
 
     /** Returns the form in which this instance is a member, or null if the load balancer was never found. */
-    @Nullable
-    Member member() {
+    public @Nullable Member member() {
         return member;
     }
 
     /** Returns true if the load balancer was found and has not been reported as deleted since. */
-    boolean exists() {
+    public boolean exists() {
         return resolved != null;
     }
 
-    Contact contact() {
+    public Contact contact() {
         return contact;
     }
 
     /** Returns the last known health. */
-    MemberHealth health() {
+    public MemberHealth health() {
         return latest().health;
     }
 
-    Instant lastSeen() {
+    public Instant lastSeen() {
         return latest().time;
     }
 
@@ -348,7 +347,7 @@ final class Target {
         return Objects.requireNonNull(observation.get());
     }
 
-    boolean isInService() {
+    public boolean isInService() {
         return TrafficRule.judge(new TrafficRule.Reading.Listed(health()), Set.of()) == TrafficState.IN_SERVICE;
     }
 }

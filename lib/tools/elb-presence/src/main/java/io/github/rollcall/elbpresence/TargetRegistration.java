@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * registered.
  */
 @NullMarked
-final class TargetRegistration implements Activity {
+public final class TargetRegistration implements Activity {
     /** The health is polled this rarely if the IAM policy allows registering but not reading the health. */
     private static final Duration DENIED_POLL = Duration.ofMinutes(5);
 
@@ -68,7 +68,7 @@ final class TargetRegistration implements Activity {
     /** This is true while the reads fail, so that the last known health may be out of date. */
     private volatile boolean isHealthOutdated;
 
-    TargetRegistration(Target target, TimingOptions timing, Period period) {
+    public TargetRegistration(Target target, TimingOptions timing, Period period) {
         this.target = target;
         this.timing = timing;
         this.period = period;
@@ -87,7 +87,7 @@ final class TargetRegistration implements Activity {
      * @param idlePoll the longest pause between two health requests
      * @param afterRound is called whenever the state may have changed
      */
-    void keepRegistered(Duration idlePoll, Runnable afterRound) {
+    public void keepRegistered(Duration idlePoll, Runnable afterRound) {
         keepRegistered(idlePoll, TimingOptions.NEVER, () -> {
             afterRound.run();
             return false;
@@ -256,7 +256,7 @@ final class TargetRegistration implements Activity {
     }
 
     /** Returns true if the instance is in service and that health does not predate a deregistration. */
-    boolean isConfirmedInService() {
+    public boolean isConfirmedInService() {
         return isConfirmed() && target.isInService();
     }
 

@@ -44,9 +44,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 @NullMarked
-final class TargetRoute implements Route, Activity {
+public final class TargetRoute implements Route, Activity {
     /** The mode of elb-presence that leaves the target. */
-    enum UsedBy {
+    public enum UsedBy {
         DAEMON,
         /** A drain that nothing awaits is followed while the notice lasts, so that the status page and the metrics show its end. */
         DAEMON_WITH_HTTP,
@@ -67,14 +67,14 @@ final class TargetRoute implements Route, Activity {
 
     private record Deregistration(TrafficWatch watch, long firstAt) {}
 
-    TargetRoute(Target target, OtherPorts otherPorts, UsedBy usedBy) {
+    public TargetRoute(Target target, OtherPorts otherPorts, UsedBy usedBy) {
         this.target = target;
         this.otherPorts = otherPorts;
         this.usedBy = usedBy;
     }
 
     /** Records that AWS has just accepted a deregistration, which the first withdrawal then does not repeat. */
-    void noteDeregistration() {
+    public void noteDeregistration() {
         isRequestSent.set(true);
     }
 

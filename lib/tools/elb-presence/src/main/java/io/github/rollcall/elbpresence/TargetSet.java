@@ -29,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The targets of one run, which are named on the command line or found by a search. One thread at a time may use it. */
 @NullMarked
-final class TargetSet {
+public final class TargetSet {
     private record Search(MembershipSearch groups, AddressLookup addresses) {}
 
     private final Log log = Log.of("elb-presence");
@@ -42,14 +42,15 @@ final class TargetSet {
     private final Map<String, Target> byKey = new LinkedHashMap<>();
     private Optional<Search> search = Optional.empty();
 
-    TargetSet(AwsClients aws, Supplier<InstanceIdentity> identity, Map<String, String> environment, Timeline timeline) {
+    public TargetSet(
+            AwsClients aws, Supplier<InstanceIdentity> identity, Map<String, String> environment, Timeline timeline) {
         this.environment = environment;
         this.aws = aws;
         this.identity = identity;
         this.timeline = timeline;
     }
 
-    void add(List<String> names, List<TargetGroupClient.Ref> groups) {
+    public void add(List<String> names, List<TargetGroupClient.Ref> groups) {
         names.forEach(name -> add("elb/" + name, () -> ClassicLoadBalancer.named(aws, name)));
         for (TargetGroupClient.Ref group : groups) {
             String label = "tg/" + group + (group.region() == null ? "" : "@" + group.region());
@@ -61,21 +62,21 @@ final class TargetSet {
         return byKey.computeIfAbsent(label, key -> new Target(label, finder, identity, changes, environment, timeline));
     }
 
-    void addEverywhere(Supplier<Optional<String>> vpc, AddressLookup addresses) {
+    public void addEverywhere(Supplier<Optional<String>> vpc, AddressLookup addresses) {
         MembershipSearch groups = new MembershipSearch(aws, identity, vpc);
         groups.lookUpAddressesWith(addresses::find);
         search = Optional.of(new Search(groups, addresses));
     }
 
-    List<Target> all() {
+    public List<Target> all() {
         return List.copyOf(byKey.values());
     }
 
-    OtherPorts otherPorts() {
+    public OtherPorts otherPorts() {
         return otherPorts;
     }
 
-    ChangeHistory changes() {
+    public ChangeHistory changes() {
         return changes;
     }
 
@@ -87,7 +88,7 @@ final class TargetSet {
     }
 
     /** Passes on a route for each named target, and one for the search, which passes on a route for each target that it finds. */
-    void routes(Consumer<Route> found) {
+    public void routes(Consumer<Route> found) {
         Consumer<Target> leave =
                 target -> found.accept(new TargetRoute(target, otherPorts, TargetRoute.UsedBy.DEREGISTER_ONLY));
         all().forEach(leave);
@@ -95,7 +96,7 @@ final class TargetSet {
     }
 
     /** What a search does if groups of type {@code ip} may have the instance, and its address is unknown. */
-    enum WithoutAddress {
+    public enum WithoutAddress {
         WARN,
         LOOK_UP
     }

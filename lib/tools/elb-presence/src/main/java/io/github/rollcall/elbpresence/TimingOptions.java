@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(optionListHeading = "Timing:%n")
 public final class TimingOptions extends OptionGroup {
     /** This stands for an interval that never elapses. */
-    static final Duration NEVER = Duration.ofDays(36_500);
+    public static final Duration NEVER = Duration.ofDays(36_500);
 
     private static final Duration DEFAULT_SOFT_TIMEOUT = Duration.ofSeconds(30);
 
@@ -27,14 +27,13 @@ public final class TimingOptions extends OptionGroup {
     private static final Duration TURN_PATIENCE = Duration.ofMinutes(10);
 
     /** The unit's marks are below this folder. Tests replace it. */
-    Path fileSystemRoot = Path.of("/");
+    public Path fileSystemRoot = Path.of("/");
 
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
             description = "With --register-only, retry failures and wait this long for the instance to be in service.")
-    @Nullable
-    Duration serviceTimeout;
+    public @Nullable Duration serviceTimeout;
 
     @Option(
             names = "--drain-timeout",
@@ -42,7 +41,7 @@ public final class TimingOptions extends OptionGroup {
             paramLabel = "DURATION",
             description = "After deregistering, wait this long for the drain to finish (default: wait only for a"
                     + " termination hook).")
-    Duration drainTimeout = Duration.ZERO;
+    public Duration drainTimeout = Duration.ZERO;
 
     @Option(
             names = "--soft-drain",
@@ -54,14 +53,14 @@ public final class TimingOptions extends OptionGroup {
             names = "--take-turns",
             description = "Delay a restart that would leave fewer than half of the hosts in service. Includes"
                     + " --soft-drain.")
-    boolean takeTurns;
+    public boolean takeTurns;
 
     @Option(
             names = "--linger",
             paramLabel = "DURATION",
             description = "After the drain, wait this much longer, because network load balancers keep sending"
                     + " connections for a while (default: 0).")
-    Duration linger = Duration.ZERO;
+    public Duration linger = Duration.ZERO;
 
     @Option(
             names = "--stop-timeout",
@@ -69,12 +68,12 @@ public final class TimingOptions extends OptionGroup {
             defaultValue = "90s",
             description =
                     "How long a failing deregistration is retried if no termination hook is waiting (default: ${DEFAULT-VALUE}).")
-    Duration stopTimeout = Duration.ofSeconds(90);
+    public Duration stopTimeout = Duration.ofSeconds(90);
 
     @Mixin
-    StartupPatience startupPatience = new StartupPatience();
+    public StartupPatience startupPatience = new StartupPatience();
 
-    Duration reassertInterval = NEVER;
+    public Duration reassertInterval = NEVER;
 
     /** Creates the options with their defaults. */
     public TimingOptions() {}
@@ -89,32 +88,32 @@ public final class TimingOptions extends OptionGroup {
         reassertInterval = interval;
     }
 
-    boolean drainsSoftly() {
+    public boolean drainsSoftly() {
         return softDrain || takeTurns;
     }
 
     /** Returns how long a soft drain waits, or nothing if the options do not select it. */
-    Optional<Duration> softTimeout() {
+    public Optional<Duration> softTimeout() {
         return Optional.of(drainTimeout.isZero() ? DEFAULT_SOFT_TIMEOUT : drainTimeout)
                 .filter(any -> drainsSoftly());
     }
 
-    Duration softDrainAndLinger() {
+    public Duration softDrainAndLinger() {
         return softTimeout().orElse(drainTimeout).plus(linger);
     }
 
     /** Returns the time after which a host restarts although its turn has not come. */
-    Duration longestTurnWait() {
+    public Duration longestTurnWait() {
         return TURN_PATIENCE.plus(softDrainAndLinger());
     }
 
     /** Returns the variables that systemd has set. */
-    Map<String, String> variables() {
+    public Map<String, String> variables() {
         return environment();
     }
 
     /** Returns the rules for leaving. A termination hook covers the drain even without {@code --drain-timeout}. */
-    LeavePolicy policy(Duration hookPatience) {
+    public LeavePolicy policy(Duration hookPatience) {
         return new LeavePolicy(
                 stopTimeout,
                 drainTimeout.isZero() ? LeavePolicy.AwaitDrain.FOR_HOOK : LeavePolicy.AwaitDrain.ALWAYS,

@@ -22,15 +22,15 @@ import org.jspecify.annotations.NullMarked;
  * <p>Pauses that start at the signal cannot replace the slots, because some skew between two signals always lets both hosts leave.
  */
 @NullMarked
-final class TurnRule {
+public final class TurnRule {
     /** This covers the window, a lag of 10 seconds, and the error of two clocks. */
-    static final Duration SLOT = Duration.ofSeconds(15);
+    public static final Duration SLOT = Duration.ofSeconds(15);
 
     /** A host leaves only this soon after the beginning of a slot. */
     static final Duration WINDOW = Duration.ofSeconds(3);
 
     /** The clock of each host may be wrong by this much. */
-    static final Duration CLOCK_ERROR = Duration.ofSeconds(1);
+    public static final Duration CLOCK_ERROR = Duration.ofSeconds(1);
 
     /** A host that seems to be alone needs the response at the signal, and those of three slots. */
     private static final int RESPONSES_ALONE = 4;

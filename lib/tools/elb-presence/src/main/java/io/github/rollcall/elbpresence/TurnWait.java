@@ -31,14 +31,14 @@ import org.jspecify.annotations.NullMarked;
  * the wait. For one stop.
  */
 @NullMarked
-final class TurnWait {
+public final class TurnWait {
     /**
      * The end of the wait.
      *
      * @param kept the targets in which the host stays registered
      * @param deregistered the targets that have accepted its deregistration
      */
-    record Turn(Set<Target> kept, Set<Target> deregistered) {}
+    public record Turn(Set<Target> kept, Set<Target> deregistered) {}
 
     /** The hosts of a fleet spread their requests over this part of a slot. */
     private static final int JITTER_MILLIS = 2_000;
@@ -71,7 +71,7 @@ final class TurnWait {
      * @param threads starts a named task in the background
      * @param statusPage receives each new description of the wait
      */
-    TurnWait(
+    public TurnWait(
             List<Target> targets,
             TimingOptions timing,
             SystemdStop systemd,
@@ -93,7 +93,7 @@ final class TurnWait {
     }
 
     /** Returns when the departure may begin. The result is empty if the host must leave every target as in any other stop. */
-    Optional<Turn> run() {
+    public Optional<Turn> run() {
         if (period.isOver()) {
             return Optional.empty();
         }

@@ -21,9 +21,9 @@ import java.util.function.Supplier;
  * and where systemd gives the service a folder, by the id and the revision that were noted there, for of all that is in
  * etcd a restored one has an earlier state, too. Thread-safe.
  */
-final class EtcdRestoreGuard {
+public final class EtcdRestoreGuard {
     /** The record in etcd of the cluster that removals are made for. */
-    interface ClusterRecord {
+    public interface ClusterRecord {
         /** Returns the recorded value, or an empty string if there is none. */
         String cluster();
 
@@ -33,7 +33,7 @@ final class EtcdRestoreGuard {
     /** Before a cluster's id in etcd: its reset is not accepted yet. */
     private static final String RESET_OF = "reset of ";
 
-    static final String FILE = "etcd-revision";
+    public static final String FILE = "etcd-revision";
     private static final String ANOTHER =
             "the etcd cluster was replaced or restored from a backup (--accept-reset): its cluster id was ";
 
@@ -47,7 +47,7 @@ final class EtcdRestoreGuard {
     private volatile boolean isCompared;
 
     /** @param etcd as of its last answer @param folder where to note that, or null */
-    EtcdRestoreGuard(ClusterRecord store, Supplier<EtcdState> etcd, Path folder, boolean accepted) {
+    public EtcdRestoreGuard(ClusterRecord store, Supplier<EtcdState> etcd, Path folder, boolean accepted) {
         this.store = store;
         this.etcd = etcd;
         this.folder = folder;
@@ -55,17 +55,17 @@ final class EtcdRestoreGuard {
     }
 
     /** Why removals are suspended, or null. */
-    String reason() {
+    public String reason() {
         return reason;
     }
 
     /** Why removals are suspended where etcd holds this cluster id, or null. @param before empty where it holds none */
-    static String reason(String before, String now) {
+    public static String reason(String before, String now) {
         return before.isEmpty() || before.equals(now) ? null : ANOTHER + before.replace(RESET_OF, "");
     }
 
     /** Without effect where the operator accepts it. */
-    synchronized void restored(String why) {
+    public synchronized void restored(String why) {
         if (!accepted) {
             reason = why;
             log.error(reason + "; removals are suspended; " + ManagerRemedies.RESET);
@@ -73,7 +73,7 @@ final class EtcdRestoreGuard {
     }
 
     /** Compares etcd's cluster with the one that removals are made for, and writes down whether they are for this one. */
-    synchronized void verifyClusterIdentity() {
+    public synchronized void verifyClusterIdentity() {
         String before = store.cluster();
         String now = etcd.get().cluster();
         if (reason == null && reason(before, now) != null) {
@@ -87,7 +87,7 @@ final class EtcdRestoreGuard {
     }
 
     /** Notes etcd's cluster and revision, unless removals are suspended; not before an earlier note was compared. */
-    void noteRevision() {
+    public void noteRevision() {
         if (folder == null || !isCompared || reason != null) {
             return;
         }
@@ -102,7 +102,7 @@ final class EtcdRestoreGuard {
         }
     }
 
-    void compareNotedRevision() {
+    public void compareNotedRevision() {
         try {
             if (folder != null) {
                 compare(Files.readString(folder.resolve(FILE)).strip().split(" "));

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  * thread-safe.
  */
 @NullMarked
-final class HeapTrimmer {
+public final class HeapTrimmer {
     /** The young generation never holds this much, so short-lived garbage alone causes no collection. */
     static final long SLACK = 24L << 20;
 
@@ -22,12 +22,12 @@ final class HeapTrimmer {
         this.collect = collect;
     }
 
-    static HeapTrimmer ofThisProcess() {
+    public static HeapTrimmer ofThisProcess() {
         Runtime runtime = Runtime.getRuntime();
         return new HeapTrimmer(() -> runtime.totalMemory() - runtime.freeMemory(), runtime::gc);
     }
 
-    void trimIfGrown() {
+    public void trimIfGrown() {
         if (used.getAsLong() > live + live / 4 + SLACK) {
             collect.run();
             live = used.getAsLong();

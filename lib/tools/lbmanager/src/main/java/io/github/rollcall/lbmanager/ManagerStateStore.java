@@ -42,7 +42,7 @@ import java.util.function.UnaryOperator;
  * <p>It is not below the configuration's path, so that deleting that does not make it forget what is to be emptied.
  * Every method blocks, and throws as {@link EtcdConnection}. Thread-safe.
  */
-final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard.ClusterRecord {
+public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard.ClusterRecord {
     private static final Gson GSON = new Gson();
     private static final Duration REMOVAL_RECORD_TTL = Duration.ofMinutes(15);
 
@@ -57,19 +57,19 @@ final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard.Cluste
      *
      * @param fence adds the condition under which a transaction may write
      */
-    ManagerStateStore(EtcdConnection etcd, String configPath, UnaryOperator<EtcdTransaction> fence) {
+    public ManagerStateStore(EtcdConnection etcd, String configPath, UnaryOperator<EtcdTransaction> fence) {
         this.etcd = etcd;
         this.configPath = configPath;
         this.fence = fence;
     }
 
     /** Where something is kept. @param what such as {@code leader} */
-    static String key(String configPath, String what) {
+    public static String key(String configPath, String what) {
         return "/rollcall/lbmanager" + configPath + "/" + what;
     }
 
     /** The load balancers that are managed, each with those of its members that lbmanager itself added. */
-    Map<LoadBalancerId, Set<Member>> managed() {
+    public Map<LoadBalancerId, Set<Member>> managed() {
         Map<LoadBalancerId, Set<Member>> all = new HashMap<>();
         String prefix = key(configPath, "managed/");
         etcd.all(prefix).forEach(entry -> {

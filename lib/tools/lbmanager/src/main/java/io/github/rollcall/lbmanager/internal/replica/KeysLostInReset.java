@@ -45,7 +45,7 @@ public final class KeysLostInReset {
         knownBeforeReset.clear();
     }
 
-    synchronized List<Status.Notice> notices() {
+    public synchronized List<Status.Notice> notices() {
         return withoutKeys.stream()
                 .map(id -> new Status.Notice(Status.Level.WARNING, id + " " + PROBLEM, ManagerRemedies.NO_KEYS))
                 .toList();
