@@ -14,7 +14,7 @@ import io.github.rollcall.etcdcluster.node.ClusterOptions;
 import io.github.rollcall.etcdcluster.start.EtcdClusterService;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
+import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.membership.BalancerKey;

@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.elbpresence.turn.TurnRule;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.aws.Balancer;

@@ -4,7 +4,7 @@ import static io.github.rollcall.lbmanager.ChangeRules.Policy.SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.rollcall.lbmanager.internal.reconcile.Refusals;
+import io.github.rollcall.lbmanager.reconcile.Refusals;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;

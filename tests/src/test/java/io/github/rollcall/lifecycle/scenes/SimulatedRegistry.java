@@ -3,7 +3,7 @@ package io.github.rollcall.lifecycle.scenes;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.StrictAws;
-import io.github.rollcall.lbmanager.internal.announce.AnnouncedKey;
+import io.github.rollcall.lbmanager.announce.AnnouncedKey;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;

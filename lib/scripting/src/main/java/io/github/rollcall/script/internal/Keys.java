@@ -7,7 +7,7 @@ import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.MemberSnapshot;
-import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
+import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.membership.MemberKey;

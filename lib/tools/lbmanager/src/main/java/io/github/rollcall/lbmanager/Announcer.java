@@ -2,12 +2,12 @@ package io.github.rollcall.lbmanager;
 
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.lbmanager.announce.AnnounceDaemon;
+import io.github.rollcall.lbmanager.announce.AnnounceWaits;
+import io.github.rollcall.lbmanager.announce.AnnouncedKey;
+import io.github.rollcall.lbmanager.announce.ApiMemberSource;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.lbmanager.internal.announce.AnnounceDaemon;
-import io.github.rollcall.lbmanager.internal.announce.AnnounceWaits;
-import io.github.rollcall.lbmanager.internal.announce.AnnouncedKey;
-import io.github.rollcall.lbmanager.internal.announce.ApiMemberSource;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.lifecycle.Lifecycle;

@@ -2,8 +2,8 @@ package io.github.rollcall.lbmanager;
 
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.PrefixWatcher;
-import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
-import io.github.rollcall.lbmanager.internal.reconcile.MemberNames;
+import io.github.rollcall.lbmanager.keys.KeyIndex;
+import io.github.rollcall.lbmanager.reconcile.MemberNames;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import java.io.Console;

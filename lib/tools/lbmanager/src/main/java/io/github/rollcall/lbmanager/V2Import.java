@@ -1,13 +1,13 @@
 package io.github.rollcall.lbmanager;
 
 import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.lbmanager.internal.keys.V2Client;
-import io.github.rollcall.lbmanager.internal.keys.V2Key;
-import io.github.rollcall.lbmanager.internal.keys.V2Mirror;
-import io.github.rollcall.lbmanager.internal.keys.V2Plan;
-import io.github.rollcall.lbmanager.internal.keys.V2Plan.Action;
-import io.github.rollcall.lbmanager.internal.keys.V2Plan.Order;
-import io.github.rollcall.lbmanager.internal.keys.V2Plan.Step;
+import io.github.rollcall.lbmanager.v2.V2Client;
+import io.github.rollcall.lbmanager.v2.V2Key;
+import io.github.rollcall.lbmanager.v2.V2Mirror;
+import io.github.rollcall.lbmanager.v2.V2Plan;
+import io.github.rollcall.lbmanager.v2.V2Plan.Action;
+import io.github.rollcall.lbmanager.v2.V2Plan.Order;
+import io.github.rollcall.lbmanager.v2.V2Plan.Step;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;

@@ -1,0 +1,100 @@
+package io.github.rollcall.elbpresence.daemon;
+
+import io.github.rollcall.tool.internal.ProcessEntry;
+import io.github.rollcall.tool.internal.ProcessEntry.OnSigterm;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Chooses which of a command's descendants get SIGTERM after the command has exited, and when. A launcher such as {@code npm start} or
+ * a shell can exit without stopping its server. One signal to all processes would cut requests off, because a master process must stop
+ * its own workers. Pure.
+ */
+@NullMarked
+final class DescendantRule {
+    /** The launcher may have passed its signal on, so a process with a handler has this long to exit without another signal. */
+    private static final Duration TIME_FOR_HANDLERS = Duration.ofSeconds(5);
+
+    /** A logger has this long to write the last lines of its server, and to exit at the end of its input. */
+    private static final Duration TIME_FOR_LOGGERS = Duration.ofSeconds(1);
+
+    /**
+     * A descendant that is still running.
+     *
+     * @param process its present state
+     * @param hadHandler whether it caught SIGTERM before the command was signalled
+     */
+    record Remaining(ProcessEntry process, boolean hadHandler) {
+        /** Returns nothing if the listed process has exited, even if another process now has its ID. */
+        static Optional<Remaining> of(ProcessEntry listed, Optional<ProcessEntry> present) {
+            return present.filter(process -> process.start() == listed.start())
+                    .map(process -> new Remaining(process, listed.onSigterm() == OnSigterm.CAUGHT));
+        }
+
+        /** Such a process is already stopping, and a second signal would kill it. */
+        private boolean hasDroppedHandler() {
+            return hadHandler && process.onSigterm() != OnSigterm.CAUGHT;
+        }
+
+        private boolean isChildOf(Remaining other) {
+            return process.parent() == other.process.pid();
+        }
+    }
+
+    private DescendantRule() {}
+
+    /**
+     * Returns the descendants that a stop ends. A process is left out if it ignores SIGTERM or has left the command's session.
+     *
+     * @param tool the process ID of the command's parent, which shows that the ID of the command has not been reused
+     */
+    static List<ProcessEntry> descendants(long tool, long command, List<ProcessEntry> all) {
+        List<ProcessEntry> tree = new ArrayList<>();
+        all.stream()
+                .filter(process -> process.pid() == command && process.parent() == tool)
+                .forEach(tree::add);
+        for (int i = 0; i < tree.size(); i++) {
+            long parent = tree.get(i).pid();
+            all.stream()
+                    .filter(process -> process.parent() == parent && process.pid() != command)
+                    .forEach(tree::add);
+        }
+        return tree.stream()
+                .skip(1)
+                .filter(process -> process.session() == tree.get(0).session())
+                .filter(process -> process.onSigterm() != OnSigterm.IGNORED)
+                .toList();
+    }
+
+    /** Returns true if no remaining process has a handler or children. Such a process may be a logger, so it is signalled last. */
+    static boolean onlyLastRemain(List<Remaining> remaining) {
+        return remaining.stream().allMatch(candidate -> comesLast(candidate, remaining));
+    }
+
+    /**
+     * Returns the processes that are due for SIGTERM, including those that were due before.
+     *
+     * @param sinceExit the time since the command's exit
+     * @param onlyLastFor how long {@link #onlyLastRemain} has been true, or zero
+     */
+    static List<ProcessEntry> due(List<Remaining> remaining, Duration sinceExit, Duration onlyLastFor) {
+        if (sinceExit.compareTo(TIME_FOR_HANDLERS) < 0 && remaining.stream().anyMatch(Remaining::hadHandler)) {
+            return List.of();
+        }
+        return remaining.stream()
+                .filter(candidate -> remaining.stream().noneMatch(candidate::isChildOf))
+                .filter(candidate -> !candidate.hasDroppedHandler())
+                .filter(candidate -> !comesLast(candidate, remaining) || onlyLastFor.compareTo(TIME_FOR_LOGGERS) >= 0)
+                .map(Remaining::process)
+                .toList();
+    }
+
+    private static boolean comesLast(Remaining candidate, List<Remaining> remaining) {
+        return !candidate.hadHandler()
+                && candidate.process().onSigterm() != OnSigterm.CAUGHT
+                && remaining.stream().noneMatch(other -> other.isChildOf(candidate));
+    }
+}

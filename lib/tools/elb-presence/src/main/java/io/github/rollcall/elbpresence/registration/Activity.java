@@ -1,0 +1,16 @@
+package io.github.rollcall.elbpresence.registration;
+
+import io.github.rollcall.elbpresence.target.Failure;
+import io.github.rollcall.elbpresence.target.Target;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The current work on one target, which is a registration or a departure. Any thread may read its state. */
+@NullMarked
+public sealed interface Activity permits TargetRegistration, TargetRoute {
+    Target target();
+
+    /** Returns why the last attempt failed, or null if it succeeded. */
+    @Nullable
+    Failure failure();
+}

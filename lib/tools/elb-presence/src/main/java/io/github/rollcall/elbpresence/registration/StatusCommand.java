@@ -1,0 +1,33 @@
+package io.github.rollcall.elbpresence.registration;
+
+import io.github.rollcall.elbpresence.target.Target;
+import io.github.rollcall.elbpresence.target.TimingOptions;
+import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
+
+/** The command {@code --status}, whose table {@code --dry-run} prints too. */
+@NullMarked
+public record StatusCommand(TargetSet targets, TimingOptions timing) {
+    /** Returns the highest exit code of all targets. */
+    public int run(TargetSet.WithoutAddress withoutAddress, StatusFormat format) {
+        Map<Target, String> errors = new ConcurrentHashMap<>();
+        int searchCode = targets.search(withoutAddress, timing.stopTimeout);
+        int code = targets.forEach(target -> {
+            try {
+                if (target.refreshHealth().state() == State.ABSENT) {
+                    targets.otherPorts().check(target);
+                }
+                return ExitCode.OK;
+            } catch (RollcallException e) {
+                errors.put(target, String.valueOf(e.getMessage()));
+                throw e;
+            }
+        });
+        System.out.print(format.format(targets.all(), errors));
+        return Math.max(code, searchCode);
+    }
+}

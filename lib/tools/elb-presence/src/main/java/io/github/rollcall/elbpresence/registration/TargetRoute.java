@@ -1,0 +1,352 @@
+package io.github.rollcall.elbpresence.registration;
+
+import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.elbpresence.target.Failure;
+import io.github.rollcall.elbpresence.target.Failure.Contact;
+import io.github.rollcall.elbpresence.target.Target;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome;
+import io.github.rollcall.lifecycle.internal.LeavePolicy;
+import io.github.rollcall.lifecycle.internal.Period;
+import io.github.rollcall.lifecycle.internal.Route;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.internal.HealthSource;
+import io.github.rollcall.loadbalancer.internal.PollLoop;
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.TrafficRule.Premise;
+import io.github.rollcall.loadbalancer.internal.TrafficState;
+import io.github.rollcall.loadbalancer.internal.TrafficWatch;
+import io.github.rollcall.loadbalancer.internal.TrafficWatch.Cause;
+import io.github.rollcall.loadbalancer.internal.TrafficWatch.Fallback;
+import io.github.rollcall.loadbalancer.internal.UnsuitableGroup;
+import io.github.rollcall.loadbalancer.internal.WaitResult;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One target during one departure. It makes the calls, and the sequence decides which call is due. Any thread may read it.
+ *
+ * <p>Another client can cause these results:
+ *
+ * <ul>
+ *   <li>Without a hook, elb-presence can report a drain although another process has registered the instance in the last 10
+ *       seconds. The instance then stays registered. The check before a hook is completed can also miss a registration from the
+ *       last 10 seconds, because AWS shows it late.
+ *   <li>A {@code --register-only} that waits for a draining address registers it afterwards, even if another command has
+ *       deregistered it meanwhile.
+ * </ul>
+ */
+@NullMarked
+public final class TargetRoute implements Route, Activity {
+    /** The mode of elb-presence that leaves the target. */
+    public enum UsedBy {
+        DAEMON,
+        /** A drain that nothing awaits is followed while the notice lasts, so that the status page and the metrics show its end. */
+        DAEMON_WITH_HTTP,
+        /** One call looks for registrations on other ports, and a missing target is reported as an error. */
+        DEREGISTER_ONLY
+    }
+
+    private final Target target;
+    private final OtherPorts otherPorts;
+    private final UsedBy usedBy;
+
+    /** The value is empty until AWS has accepted a deregistration. */
+    private volatile Optional<Deregistration> accepted = Optional.empty();
+
+    private volatile @Nullable Failure failure;
+
+    private final AtomicBoolean isRequestSent = new AtomicBoolean();
+
+    private record Deregistration(TrafficWatch watch, long firstAt) {}
+
+    public TargetRoute(Target target, OtherPorts otherPorts, UsedBy usedBy) {
+        this.target = target;
+        this.otherPorts = otherPorts;
+        this.usedBy = usedBy;
+    }
+
+    /** Records that AWS has just accepted a deregistration, which the first withdrawal then does not repeat. */
+    public void noteDeregistration() {
+        isRequestSent.set(true);
+    }
+
+    /** Does not read the health first: AWS throttles a fleet that stops, and may not show a new registration yet. */
+    @Override
+    public LeaveOutcome withdraw(Period period, Trigger trigger) {
+        Failure before = failure;
+        try {
+            if (!isRequestSent.getAndSet(false) && !target.deregister(period)) {
+                return new LeaveOutcome.Unknown(new RollcallException(ExitCode.TEMPORARY, "the notice has ended"));
+            }
+        } catch (RollcallException e) {
+            failure = Failure.of(e);
+            return withoutDeregistration(e).orElseThrow(() -> e);
+        }
+        failure = null;
+        TrafficWatch watch = new TrafficWatch(
+                new Health(period, trigger, accepted.isPresent()),
+                Cause.DEREGISTRATION,
+                Fallback.IF_UNREADABLE,
+                log(),
+                period::nanoTime);
+        if (before != null && AwsErrors.isThrottling(before.why())) {
+            watch.noteThrottling();
+        }
+        accepted = Optional.of(
+                new Deregistration(watch, accepted.map(Deregistration::firstAt).orElseGet(period::nanoTime)));
+        return new LeaveOutcome.Withdrawn();
+    }
+
+    /** Returns the outcome of a failed deregistration, or nothing if it must be repeated. */
+    private Optional<LeaveOutcome> withoutDeregistration(RollcallException error) {
+        if (AwsErrors.isNotFound(error)
+                && TrafficRule.judge(new TrafficRule.Reading.Missing(), target.premises()) == TrafficState.DRAINED) {
+            return Optional.of(new LeaveOutcome.Drained());
+        }
+        if (cannotHaveInstance(error)) {
+            // A daemon has been logging this error since its start. In a command, the name is probably mistyped.
+            return Optional.of(
+                    usedBy == UsedBy.DEREGISTER_ONLY
+                            ? new LeaveOutcome.Misconfigured(error)
+                            : new LeaveOutcome.NeverRegistered());
+        }
+        if (error.isTransient() || target.contact() == Contact.MAY_BE_REGISTERED) {
+            return Optional.empty();
+        }
+        if (target.health().state() == MemberHealth.State.ABSENT) {
+            return Optional.of(new LeaveOutcome.NeverRegistered());
+        }
+        return error.exit() == ExitCode.CONFIG ? Optional.of(new LeaveOutcome.Misconfigured(error)) : Optional.empty();
+    }
+
+    private static boolean cannotHaveInstance(RollcallException error) {
+        return AwsErrors.isNotFound(error) || UnsuitableGroup.isCauseOf(error);
+    }
+
+    @Override
+    public State recheck(Period period) {
+        // A stopped instance that has counted as drained is not registered again merely because its state is unchanged.
+        Set<Premise> premises = target.health().state() == MemberHealth.State.OUT_OF_SERVICE
+                ? Set.of(Premise.DEREGISTERED, Premise.LAST_DEREGISTRATION)
+                : Set.of(Premise.DEREGISTERED);
+        TrafficState state;
+        try {
+            state = TrafficRule.judge(new TrafficRule.Reading.Listed(target.refreshHealth()), premises);
+        } catch (RollcallException e) {
+            if (cannotHaveInstance(e)) {
+                return State.ABSENT;
+            }
+            throw e;
+        }
+        if (state == TrafficState.DRAINED) {
+            return State.ABSENT;
+        }
+        return state == TrafficState.DRAINING && accepted.isPresent() ? State.DRAINING : State.REGISTERED;
+    }
+
+    @Override
+    public void repeatWithdrawal(Period period) {
+        target.deregister(period);
+    }
+
+    @Override
+    public LeaveOutcome observe(Period period, Duration timeout, Trigger trigger) {
+        return outcomeOf(awaitDrain(period, timeout, trigger), period);
+    }
+
+    @Override
+    public LeaveOutcome observeSoftly(Period period, Duration timeout, Trigger trigger) {
+        long start = period.nanoTime();
+        if (new EmptyTargetProbe(target, accepted.orElseThrow().watch).findsEmptyTarget(period, timeout)) {
+            log().warn(
+                            "no other member can receive requests; ending the wait to shorten the outage",
+                            "member",
+                            target.member(),
+                            "after",
+                            period.since(start));
+            return LeaveOutcome.StillDraining.TARGET_EMPTY;
+        }
+        if (period.isOver()) {
+            return new LeaveOutcome.Withdrawn();
+        }
+        WaitResult result = awaitDrain(period, timeout.minus(period.since(start)), trigger);
+        if (result instanceof WaitResult.TimedOut late && late.state() == TrafficState.DRAINING) {
+            otherPorts.warnIfRegistered(target);
+            log().info(
+                            "the wait has ended; the instance is deregistered and still draining",
+                            "member",
+                            target.member(),
+                            "after",
+                            period.since(start));
+            return LeaveOutcome.StillDraining.AT_TIMEOUT;
+        }
+        return outcomeOf(result, period);
+    }
+
+    private WaitResult awaitDrain(Period period, Duration timeout, Trigger trigger) {
+        Deregistration deregistration = accepted.orElseThrow();
+        Predicate<TrafficState> isEnd =
+                state -> state == TrafficState.DRAINED || (state.isRegistered() && trigger.isUnderNotice());
+        WaitResult result = loop(period).until(isEnd, deregistration.watch, timeout);
+        if (result instanceof WaitResult.TimedOut
+                && trigger.isForHook()
+                && target.health().state() == MemberHealth.State.ABSENT) {
+            // The timeout was too short to trust the absence, and the hook leaves time to confirm it.
+            result = loop(period).until(isEnd, deregistration.watch, TrafficRule.VISIBLE_WITHIN);
+        }
+        return result;
+    }
+
+    private LeaveOutcome outcomeOf(WaitResult result, Period period) {
+        if (result instanceof WaitResult.Reached reached) {
+            return reached.state() == TrafficState.DRAINED
+                    ? drained(period.since(accepted.orElseThrow().firstAt))
+                    : new LeaveOutcome.RegisteredAgain();
+        }
+        if (result instanceof WaitResult.TimedOut late) {
+            return late.state().isRegistered()
+                    ? new LeaveOutcome.RegisteredAgain()
+                    : new LeaveOutcome.TimedOut(late.reason());
+        }
+        if (result instanceof WaitResult.Presumed presumed) {
+            return new LeaveOutcome.Presumed(presumed.reason());
+        }
+        return result instanceof WaitResult.Failed failed
+                ? new LeaveOutcome.Unknown(failed.cause())
+                : new LeaveOutcome.Withdrawn();
+    }
+
+    private LeaveOutcome drained(Duration after) {
+        if (!otherPorts.warnIfRegistered(target)) {
+            log().info("drained", "member", target.member(), "after", after);
+            target.addToHistory("drained", "done");
+        }
+        return new LeaveOutcome.Drained();
+    }
+
+    @Override
+    public void ended(LeaveOutcome outcome, Period period, Trigger trigger) {
+        Failure last = failure;
+        if (outcome instanceof LeaveOutcome.Unknown unknown) {
+            log().error("deregistration failed; the instance may still be registered: "
+                    + unknown.cause().getMessage());
+            target.addToHistory("deregister", String.valueOf(unknown.cause().getMessage()));
+        } else if (outcome instanceof LeaveOutcome.RegisteredAgain) {
+            log().warn(
+                            "not drained: AWS still shows the instance as registered, because of a new registration or a delay in AWS");
+        } else if (last != null) {
+            if (outcome instanceof LeaveOutcome.Misconfigured
+                    && (usedBy == UsedBy.DEREGISTER_ONLY || trigger.isForHook())) {
+                log().trace(last.why());
+                log().error(last.message());
+            } else if (outcome instanceof LeaveOutcome.NeverRegistered && trigger.isUnderNotice()) {
+                log().warn("nothing to deregister: " + last.message());
+            } else {
+                log().info("nothing to deregister: " + last.message());
+            }
+        } else if (!(outcome instanceof LeaveOutcome.Drained)) {
+            followUp(period.orUntil(trigger::isStopping));
+        }
+    }
+
+    private void followUp(Period untilStop) {
+        if (usedBy == UsedBy.DEREGISTER_ONLY) {
+            otherPorts.check(target);
+        } else if (usedBy == UsedBy.DAEMON_WITH_HTTP && !untilStop.isOver()) {
+            HealthSource source = () -> Optional.of(List.of(target.refreshHealth()));
+            TrafficWatch watch =
+                    new TrafficWatch(source, Cause.DEREGISTRATION, Fallback.FAIL, log(), untilStop::nanoTime);
+            untilStop.timeline().start(target.label(), () -> loop(untilStop)
+                    .until(state -> state == TrafficState.DRAINED, watch, LeavePolicy.LONGEST_DRAIN));
+        }
+    }
+
+    private static PollLoop loop(Period period) {
+        return new PollLoop(period::nanoTime, period.timeline()::random, period::sleep);
+    }
+
+    @Override
+    public boolean hadTraffic() {
+        return accepted.isPresent();
+    }
+
+    @Override
+    public Log log() {
+        return target.log();
+    }
+
+    @Override
+    public Target target() {
+        return target;
+    }
+
+    @Override
+    public @Nullable Failure failure() {
+        return failure;
+    }
+
+    /** Reads the health after one deregistration. */
+    private final class Health implements HealthSource {
+        private final Period period;
+        private final Trigger trigger;
+        private final boolean isRepeated;
+        private final long deregisteredAt;
+
+        Health(Period period, Trigger trigger, boolean isRepeated) {
+            this.period = period;
+            this.trigger = trigger;
+            this.isRepeated = isRepeated;
+            this.deregisteredAt = period.nanoTime();
+        }
+
+        @Override
+        public Optional<List<MemberHealth>> read() {
+            try {
+                return Optional.of(List.of(otherPorts.refreshHealth(target)));
+            } catch (RollcallException e) {
+                // The lookup that follows a deletion can fail for another reason, such as throttling.
+                if (target.exists()) {
+                    throw e;
+                }
+                return Optional.empty();
+            }
+        }
+
+        @Override
+        public Optional<Duration> readDrainTime() {
+            return target.refreshDrainTime();
+        }
+
+        @Override
+        public Optional<Duration> knownDrainTime() {
+            return target.knownDrainTime();
+        }
+
+        @Override
+        public Set<Premise> premises() {
+            Set<Premise> premises = new HashSet<>(target.premises());
+            if (isRepeated || !trigger.isUnderNotice()) {
+                premises.add(Premise.LAST_DEREGISTRATION);
+            }
+            // Another process may have registered the instance a moment ago, which this process has not seen.
+            MemberHealth last = target.health();
+            boolean wasSeen = last.isRegistered() || last.state() == MemberHealth.State.DRAINING;
+            if (trigger.isForHook()
+                    && !wasSeen
+                    && period.since(deregisteredAt).compareTo(TrafficRule.VISIBLE_WITHIN) < 0) {
+                premises.add(Premise.RECENT_REGISTRATION);
+            }
+            return premises;
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package io.github.rollcall.elbpresence.registration;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.Polling;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.elbpresence.target.AddressLookup;
+import io.github.rollcall.elbpresence.target.Target;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome;
+import io.github.rollcall.lifecycle.internal.Period;
+import io.github.rollcall.lifecycle.internal.Route;
+import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
+import io.github.rollcall.loadbalancer.LoadBalancer;
+import io.github.rollcall.loadbalancer.MembershipSearch;
+import io.github.rollcall.loadbalancer.TargetGroupClient;
+import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OutageLog;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Retry;
+import io.github.rollcall.tool.internal.Timeline;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.NullMarked;
+
+/** The targets of one run, which are named on the command line or found by a search. One thread at a time may use it. */
+@NullMarked
+public final class TargetSet {
+    private record Search(MembershipSearch groups, AddressLookup addresses) {}
+
+    private final Log log = Log.of("elb-presence");
+    private final AwsClients aws;
+    private final Supplier<InstanceIdentity> identity;
+    private final Map<String, String> environment;
+    private final Timeline timeline;
+    private final ChangeHistory changes = new ChangeHistory();
+    private final OtherPorts otherPorts = new OtherPorts();
+    private final Map<String, Target> byKey = new LinkedHashMap<>();
+    private Optional<Search> search = Optional.empty();
+
+    public TargetSet(
+            AwsClients aws, Supplier<InstanceIdentity> identity, Map<String, String> environment, Timeline timeline) {
+        this.environment = environment;
+        this.aws = aws;
+        this.identity = identity;
+        this.timeline = timeline;
+    }
+
+    public void add(List<String> names, List<TargetGroupClient.Ref> groups) {
+        names.forEach(name -> add("elb/" + name, () -> ClassicLoadBalancer.named(aws, name)));
+        for (TargetGroupClient.Ref group : groups) {
+            String label = "tg/" + group + (group.region() == null ? "" : "@" + group.region());
+            otherPorts.add(add(label, () -> TargetGroupClient.find(aws, group)), group);
+        }
+    }
+
+    private Target add(String label, Supplier<LoadBalancer> finder) {
+        return byKey.computeIfAbsent(label, key -> new Target(label, finder, identity, changes, environment, timeline));
+    }
+
+    public void addEverywhere(Supplier<Optional<String>> vpc, AddressLookup addresses) {
+        MembershipSearch groups = new MembershipSearch(aws, identity, vpc);
+        groups.lookUpAddressesWith(addresses::find);
+        search = Optional.of(new Search(groups, addresses));
+    }
+
+    public List<Target> all() {
+        return List.copyOf(byKey.values());
+    }
+
+    public OtherPorts otherPorts() {
+        return otherPorts;
+    }
+
+    public ChangeHistory changes() {
+        return changes;
+    }
+
+    /** Runs an action for each target on its own thread, and returns the highest exit code. */
+    int forEach(ToIntFunction<Target> action) {
+        TargetTasks tasks = new TargetTasks(timeline);
+        byKey.values().forEach(target -> tasks.start(target, () -> action.applyAsInt(target)));
+        return tasks.worstExitCode();
+    }
+
+    /** Passes on a route for each named target, and one for the search, which passes on a route for each target that it finds. */
+    public void routes(Consumer<Route> found) {
+        Consumer<Target> leave =
+                target -> found.accept(new TargetRoute(target, otherPorts, TargetRoute.UsedBy.DEREGISTER_ONLY));
+        all().forEach(leave);
+        search.ifPresent(everywhere -> found.accept(new SearchRoute(everywhere, leave)));
+    }
+
+    /** What a search does if groups of type {@code ip} may have the instance, and its address is unknown. */
+    public enum WithoutAddress {
+        WARN,
+        LOOK_UP
+    }
+
+    /** Adds the targets that the search finds, and returns its exit code. A transient failure is retried for the given time. */
+    int search(WithoutAddress withoutAddress, Duration patience) {
+        if (search.isEmpty()) {
+            return ExitCode.OK;
+        }
+        Polling polling = Polling.ofChanges(timeline::random);
+        try {
+            Retry.withDelays((failure, failures) -> polling.nextPause())
+                    .within(patience)
+                    .clock(timeline::nanoTime, Period.endless(timeline)::sleep)
+                    .logging(new OutageLog(log))
+                    .get(() -> polling.call(() -> resume(search.get().groups, withoutAddress, target -> {})));
+            return ExitCode.OK;
+        } catch (RollcallException e) {
+            logIncomplete(e);
+            return e.isTransient() ? ExitCode.TEMPORARY : e.exit();
+        }
+    }
+
+    private LeaveOutcome resume(MembershipSearch everywhere, WithoutAddress withoutAddress, Consumer<Target> found) {
+        InstanceIdentity instance = identity.get();
+        if (withoutAddress == WithoutAddress.LOOK_UP || AddressLookup.hasAddress(instance)) {
+            everywhere.resumeWithAddressLookup(result -> addFound(result, found));
+        } else {
+            everywhere.resume((label, loadBalancer) ->
+                    addFound(new MembershipSearch.Found(label, loadBalancer, instance), found));
+            log.warn("target groups of type ip were not searched because the instance's address is unknown;"
+                    + " add --private-ip");
+        }
+        if (byKey.isEmpty()) {
+            log.info("the instance is in no load balancer or target group of this region");
+        }
+        return new LeaveOutcome.NeverRegistered();
+    }
+
+    private void addFound(MembershipSearch.Found result, Consumer<Target> found) {
+        // One target group can have several addresses of the instance on the same port.
+        String key = result.instance().equals(identity.get())
+                ? result.label()
+                : result.label() + " " + result.instance().privateIp();
+        if (!byKey.containsKey(key)) {
+            Target target =
+                    new Target(result.label(), result::loadBalancer, result::instance, changes, environment, timeline);
+            byKey.put(key, target);
+            target.noteFound();
+            found.accept(target);
+        }
+    }
+
+    private void logIncomplete(RollcallException cause) {
+        log.error("the search is incomplete; the instance may still be registered: " + cause.getMessage());
+    }
+
+    /** Stands for every target that the search has not found yet. */
+    private final class SearchRoute implements Route {
+        private final Search everywhere;
+        private final Consumer<Target> found;
+
+        SearchRoute(Search everywhere, Consumer<Target> found) {
+            this.everywhere = everywhere;
+            this.found = found;
+        }
+
+        @Override
+        public LeaveOutcome withdraw(Period period, Trigger trigger) {
+            everywhere.addresses.setForHook(trigger.isForHook());
+            try {
+                return resume(everywhere.groups, WithoutAddress.LOOK_UP, found);
+            } catch (RollcallException e) {
+                if (e.isTransient()) {
+                    throw e;
+                }
+                return everywhere.addresses.hasGivenUp()
+                        ? new LeaveOutcome.Unknown(
+                                new RollcallException(ExitCode.TEMPORARY, String.valueOf(e.getMessage())))
+                        : new LeaveOutcome.Misconfigured(e);
+            }
+        }
+
+        @Override
+        public void ended(LeaveOutcome outcome, Period period, Trigger trigger) {
+            if (outcome instanceof LeaveOutcome.Unknown unknown) {
+                logIncomplete(unknown.cause());
+            } else if (outcome instanceof LeaveOutcome.Misconfigured wrong) {
+                logIncomplete(wrong.cause());
+            }
+        }
+
+        @Override
+        public Log log() {
+            return log;
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.github.rollcall.lbmanager.announce;
+
+import io.github.rollcall.lbmanager.api.DnsApi;
+import io.github.rollcall.lbmanager.api.LoadBalancerApi;
+import io.github.rollcall.lbmanager.api.LoadBalancerApis;
+import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.api.MemberSnapshot;
+import io.github.rollcall.lbmanager.reconcile.Observation;
+import io.github.rollcall.loadbalancer.LoadBalancer;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.BalancerKey;
+import io.github.rollcall.membership.internal.MemberSource;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Reads load balancers through lbmanager's own clients, so that {@code --aws-rate} applies. It is thread-safe. */
+@NullMarked
+public final class ApiMemberSource implements MemberSource {
+    private final LoadBalancerApis apis;
+
+    public ApiMemberSource(LoadBalancerApis apis) {
+        this.apis = apis;
+    }
+
+    @Override
+    public Optional<LoadBalancer> find(BalancerKey key) {
+        LoadBalancerId id = LoadBalancerId.of(key);
+        LoadBalancerApi api = apis.of(id);
+        MemberSnapshot snapshot = api.members(Set.of(id)).get(id);
+        if (snapshot == null) {
+            return Optional.empty();
+        }
+        // A target group is usable even if its health could not be read.
+        LoadBalancer balancer = api.one(id, snapshot.members());
+        if (balancer == null) {
+            throw snapshot.problem();
+        }
+        return Optional.of(balancer);
+    }
+
+    @Override
+    public Optional<Set<Member>> addresses(BalancerKey name) {
+        LoadBalancerId id = LoadBalancerId.of(name);
+        Observation observation = Observation.read(apis.of(id), id);
+        if (observation instanceof Observation.Failed failed) {
+            throw failed.cause();
+        }
+        return observation.known().map(Observation.Members::members);
+    }
+
+    @Override
+    public boolean isInSync(BalancerKey name, String changeId) {
+        return ((DnsApi) apis.of(LoadBalancerId.of(name))).isInSync(changeId);
+    }
+}

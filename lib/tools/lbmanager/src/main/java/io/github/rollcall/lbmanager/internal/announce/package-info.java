@@ -1,2 +1,0 @@
-/** Keeps the key of one member in etcd for {@code lbmanager announce}. */
-package io.github.rollcall.lbmanager.internal.announce;

@@ -1,2 +1,0 @@
-/** Implements {@code --check} for the daemon and for {@code announce}. */
-package io.github.rollcall.lbmanager.internal.check;

@@ -1,2 +1,0 @@
-/** Decides whether this replica may change load balancers, and reports its status. */
-package io.github.rollcall.lbmanager.internal.replica;

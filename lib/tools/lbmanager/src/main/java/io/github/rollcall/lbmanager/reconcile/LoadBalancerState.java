@@ -1,0 +1,313 @@
+package io.github.rollcall.lbmanager.reconcile;
+
+import io.github.rollcall.lbmanager.ChangePlan;
+import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.keys.DesiredMembers;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OutageLog;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Owns the state of one load balancer. The state changes only through the transitions of this class, and it is read through
+ * {@link #snapshot()}. No method makes a request. It is thread-safe.
+ */
+@NullMarked
+public final class LoadBalancerState {
+    /** Orders reads and changes. The result of a read is discarded if something newer has become known since it began. */
+    public record Ticket(long number, Instant startedAt) {}
+
+    /** How the last reconciliation relates to the current keys and observation. */
+    private enum Progress {
+        /** The keys or the observation have changed since the last step began. */
+        OUTDATED,
+        /** The last step saw the current keys and observation, but work or a problem may remain. */
+        CURRENT,
+        /** The last step saw the current keys and observation, and left nothing to do. */
+        IN_SYNC
+    }
+
+    private final LoadBalancerId id;
+    private final InstantSource clock;
+    private final Log log;
+    private final OutageLog outage;
+
+    private Observation observation = new Observation.Unread();
+    private long lastTicket;
+    private long observedAt;
+    private ReadLag lag = ReadLag.NONE;
+    private Ownership ownership = Ownership.NONE;
+    private ChangePlan plan = LoadBalancerSnapshot.NO_PLAN;
+    private Refusals refusals = Refusals.NONE;
+    private Optional<SwitchOver> switchOver = Optional.empty();
+    private RoomWait roomWait = new RoomWait.None();
+    private Instant lastSuccess = Instant.EPOCH;
+    private Optional<Instant> retryAt = Optional.empty();
+    private long changes;
+    private long failures;
+    private Progress progress = Progress.OUTDATED;
+
+    /** A change has been sent, and AWS has not confirmed it. */
+    private boolean isChanging;
+
+    public LoadBalancerState(LoadBalancerId id, InstantSource clock) {
+        this.id = id;
+        this.clock = clock;
+        log = Log.of(id.toString());
+        outage = new OutageLog(log);
+    }
+
+    public LoadBalancerId id() {
+        return id;
+    }
+
+    public Log log() {
+        return log;
+    }
+
+    public synchronized LoadBalancerSnapshot snapshot() {
+        return new LoadBalancerSnapshot(
+                id,
+                observation,
+                lag.reliability(),
+                ownership.management(),
+                ownership.owned(),
+                plan,
+                refusals,
+                switchOver,
+                roomWait,
+                Optional.ofNullable(outage.current()),
+                lastSuccess,
+                retryAt,
+                changes,
+                failures);
+    }
+
+    /** Returns true unless the last reconciliation left nothing to do and AWS has shown no difference since. */
+    public synchronized boolean needsReconciliation() {
+        return progress != Progress.IN_SYNC;
+    }
+
+    /** Returns true if the keys or the observation have changed since the last step began. */
+    synchronized boolean isOutdated() {
+        return progress == Progress.OUTDATED;
+    }
+
+    public synchronized void keysChanged() {
+        progress = Progress.OUTDATED;
+    }
+
+    // --- reads
+
+    public synchronized Ticket readStarted() {
+        return new Ticket(++lastTicket, clock.instant());
+    }
+
+    public synchronized void readFinished(Ticket ticket, Observation result) {
+        if (ticket.number() < observedAt) {
+            return;
+        }
+        observedAt = ticket.number();
+        if (result instanceof Observation.Members) {
+            lag = result.equals(observation)
+                    ? lag.afterSameRead(ticket.startedAt())
+                    : lag.afterDifferentRead(ticket.startedAt());
+        }
+        if (!result.equals(observation)) {
+            observation = result;
+            progress = Progress.OUTDATED;
+        } else if (progress == Progress.IN_SYNC) {
+            // The old objects are kept, so the new ones are collected young.
+            lastSuccess = clock.instant();
+        }
+    }
+
+    /** Records that the next step needs a reliable read, and returns the time until one is possible. */
+    synchronized Duration awaitReliableRead() {
+        Instant now = clock.instant();
+        lag = lag.awaited(now);
+        return lag.remaining(now);
+    }
+
+    synchronized void readFailed() {
+        failures++;
+    }
+
+    /** Replaces the observation with newer knowledge than any read that is in progress. */
+    private void assume(Observation known) {
+        observation = known;
+        observedAt = ++lastTicket;
+        progress = Progress.OUTDATED;
+    }
+
+    // --- management
+
+    /**
+     * This replica has become the leader. Another replica may have changed the load balancer in the meantime.
+     *
+     * @param record the owned members from etcd's record, or empty if the load balancer is not managed
+     */
+    synchronized void takenOver(Optional<Set<Member>> record) {
+        ownership = record.map(Ownership::of).orElse(Ownership.NONE);
+        refusals = Refusals.NONE;
+        switchOver = Optional.empty();
+        roomWait = new RoomWait.None();
+        assume(new Observation.Unread());
+        if (record.isPresent()) {
+            lag = lag.afterPossibleChange(clock.instant());
+        }
+    }
+
+    synchronized void recordChangeStarted() {
+        ownership = ownership.inDoubt();
+    }
+
+    /** Returns true if etcd's record may differ from the one in the snapshot. */
+    synchronized boolean isRecordInDoubt() {
+        return ownership.isInDoubt();
+    }
+
+    /** etcd now has a record of the load balancer with these owned members. */
+    synchronized void recorded(Set<Member> members) {
+        ownership = ownership.recorded(members);
+    }
+
+    /** A step begins. This must precede reading the keys and the snapshot for that step. */
+    public synchronized void stepStarted() {
+        lag = lag.atNextStep();
+        progress = Progress.CURRENT;
+    }
+
+    synchronized void keysRead(DesiredMembers desired) {
+        if (!desired.members().isEmpty()) {
+            ownership = ownership.withKeys();
+        }
+    }
+
+    /** A read that began after the last key was deleted has finished. */
+    synchronized void confirmedWithoutKeys(Ticket ticket, Observation result) {
+        ownership = ownership.confirmedWithoutKeys();
+        readFinished(ticket, result);
+    }
+
+    synchronized void released(String reason) {
+        ownership = Ownership.NONE;
+        log.info("no longer managed: " + reason);
+    }
+
+    // --- changes
+
+    synchronized void changeStarted() {
+        isChanging = true;
+        changes++;
+    }
+
+    /** AWS has accepted a change, which has led to these members. */
+    public synchronized void changed(Observation.Members result) {
+        assume(result);
+        isChanging = false;
+        lag = lag.afterKnownChange(clock.instant());
+        outage.recovered();
+        lastSuccess = clock.instant();
+    }
+
+    /**
+     * All missing members have been tried, and AWS has refused these.
+     *
+     * @param revision the revision of the newest key
+     */
+    synchronized void registrationTried(Map<Member, RollcallException> refused, long revision, long now) {
+        isChanging = false;
+        failures += refused.size();
+        refusals = refusals.after(refused, revision, now);
+    }
+
+    /** Members have left, so those that found no room are retried immediately. */
+    synchronized void roomFreed(long now) {
+        refusals = refusals.afterDeparture(now);
+    }
+
+    synchronized void roomWaitChanged(RoomWait next) {
+        if (next.hasBegun() && !roomWait.hasBegun()) {
+            log.info(
+                    "the load balancer is full; healthy old members stay until a new member is in service",
+                    "limit",
+                    RoomRule.LONGEST_WAIT);
+        }
+        roomWait = next;
+    }
+
+    synchronized void planned(ChangePlan next) {
+        if (next.holdReason() != null && !next.holdReason().equals(plan.holdReason())) {
+            log.warn("held back: " + next.holdReason(), "members", MemberNames.of(next.heldBack()));
+        }
+        plan = next;
+    }
+
+    synchronized void switchOverPending(SwitchOver pending) {
+        switchOver = Optional.of(pending);
+    }
+
+    synchronized void waitTimedOut(RollcallException reason) {
+        outage.failed(reason, null);
+    }
+
+    synchronized void switchOverFinished() {
+        switchOver = Optional.empty();
+    }
+
+    // --- outcomes
+
+    /** No more changes are possible for now. Refused and held-back members may remain. */
+    public synchronized void settled(DesiredMembers desired) {
+        switchOver = Optional.empty();
+        roomWait = new RoomWait.None();
+        outage.recovered();
+        retryAt = Optional.empty();
+        if (refusals.reasons().isEmpty() && plan.heldBack().isEmpty()) {
+            lastSuccess = clock.instant();
+            if (progress == Progress.CURRENT
+                    && !lag.isAwaited()
+                    && !desired.members().isEmpty()
+                    && desired.stale().isEmpty()) {
+                progress = Progress.IN_SYNC;
+            }
+            shareMembersWith(desired);
+        }
+    }
+
+    /** Saves memory by keeping only one of two equal sets. */
+    private void shareMembersWith(DesiredMembers desired) {
+        if (observation instanceof Observation.Members actual
+                && actual.members().equals(desired.members())) {
+            observation = new Observation.Members(desired.members(), actual.port(), actual.ttls());
+        }
+    }
+
+    /**
+     * A reconciliation has failed. A change may still have been applied, so the load balancer has to be read again.
+     *
+     * @return the number of consecutive failures
+     */
+    public synchronized int failed(RollcallException cause) {
+        failures++;
+        assume(new Observation.Unread());
+        if (isChanging) {
+            isChanging = false;
+            lag = lag.afterPossibleChange(clock.instant());
+        }
+        outage.failed(cause);
+        return outage.failures();
+    }
+
+    synchronized void retryScheduled(Duration delay) {
+        retryAt = Optional.of(clock.instant().plus(delay));
+    }
+}

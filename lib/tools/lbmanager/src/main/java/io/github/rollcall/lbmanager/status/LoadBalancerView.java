@@ -1,0 +1,75 @@
+package io.github.rollcall.lbmanager.status;
+
+import io.github.rollcall.lbmanager.keys.DesiredMembers;
+import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot;
+import io.github.rollcall.lbmanager.reconcile.Observation;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.process.Status;
+import io.github.rollcall.tool.RollcallException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Describes one load balancer and its members for the status page and for {@code lbmanager status}. */
+@NullMarked
+public final class LoadBalancerView {
+    /** A summary begins with the class of the keys, or with these words. */
+    static final String NO_KEYS = "no keys";
+
+    /** A summary ends with these words if the load balancer has not been read. */
+    static final String MEMBERS_UNKNOWN = "registered members unknown";
+
+    private LoadBalancerView() {}
+
+    public static Status.Subject of(LoadBalancerSnapshot state, DesiredMembers keys, Map<Member, MemberHealth> health) {
+        Optional<Observation.Members> actual = state.observation().known();
+        Set<Member> desired =
+                actual.map(known -> known.complete(keys.members())).orElse(keys.members());
+        Set<Member> registered = actual.map(Observation.Members::members).orElse(Set.of());
+        List<Status.Member> members = Stream.of(desired, registered, health.keySet())
+                .flatMap(Set::stream)
+                .distinct()
+                .sorted(Comparator.comparing(Member::toString))
+                .map(member -> member(state, member, desired, health.get(member)))
+                .toList();
+        String summary =
+                (keys.members().isEmpty() ? NO_KEYS : keys.memberClass().word()) + ", " + desired.size() + " desired, "
+                        + (actual.isPresent() ? registered.size() + " registered" : MEMBERS_UNKNOWN);
+        Optional<RollcallException> problem = state.problem();
+        return new Status.Subject(
+                state.id().toString(),
+                problem.isEmpty() && state.plan().heldBack().isEmpty() ? Status.Level.OK : Status.Level.ERROR,
+                summary,
+                members,
+                problem.map(Throwable::getMessage).orElse(""),
+                problem.flatMap(any -> state.retryAt()).orElse(null));
+    }
+
+    private static Status.Member member(
+            LoadBalancerSnapshot state, Member member, Set<Member> desired, @Nullable MemberHealth health) {
+        boolean isDesired = desired.contains(member);
+        Optional<Boolean> isRegistered =
+                state.observation().known().map(known -> known.members().contains(member));
+        RollcallException refusal = state.refusals().reasons().get(member);
+        String reason = health == null ? "" : health.description();
+        if (state.plan().heldBack().contains(member)) {
+            reason = "held back: " + state.plan().holdReason();
+        } else if (refusal != null && !isRegistered.orElse(false)) {
+            reason = refusal.getMessage();
+        }
+        boolean isHealthy = !isDesired || health == null || health.state() == MemberHealth.State.IN_SERVICE;
+        return new Status.Member(
+                member.toString(),
+                isDesired,
+                isRegistered.orElse(null),
+                isRegistered.orElse(isDesired) == isDesired && isHealthy ? Status.Level.OK : Status.Level.WARNING,
+                health == null ? "" : health.state().words(),
+                reason);
+    }
+}

@@ -1,0 +1,144 @@
+package io.github.rollcall.elbpresence.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.ProcessEntry;
+import io.github.rollcall.tool.internal.Timeline;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SupervisedCommandTest {
+    /** This process survives SIGTERM, and records it. */
+    private static final String STUBBORN =
+            "trap 'echo term >> signals' TERM; echo $$ > pid; while :; do sleep 0.05; done";
+
+    private final Shutdown shutdown = Shutdown.byCode();
+    private Optional<ProcessHandle> helper = Optional.empty();
+
+    @TempDir
+    Path folder;
+
+    @AfterEach
+    void killTheHelper() {
+        helper.ifPresent(ProcessHandle::destroyForcibly);
+    }
+
+    /** Starts a launcher that runs its argument as a script. That script writes its process ID into the file "pid". */
+    private SupervisedCommand launch(String launcher, String script, Timeline timeline) {
+        SupervisedCommand command = new SupervisedCommand(
+                List.of("sh", "-c", "cd \"$0\"; exec >/dev/null 2>&1; " + launcher, folder.toString(), script),
+                shutdown,
+                timeline,
+                () -> {});
+        helper = ProcessHandle.of(await().ignoreExceptions()
+                .until(
+                        () -> Long.valueOf(
+                                Files.readString(folder.resolve("pid")).strip()),
+                        pid -> pid > 0));
+        return command;
+    }
+
+    private boolean isHelperRunning() {
+        return ProcessEntry.of(helper.orElseThrow().pid()).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, true", "true, false, false", "false, true, false"})
+    void warnsOnlyIfTheToolAndTheCommandAreStoppedTogether(boolean toTool, boolean toCommand, boolean warns) {
+        String log = InProcess.logOf(() -> {
+            SupervisedCommand command = new SupervisedCommand(
+                    List.of("sh", "-c", toCommand ? "kill -TERM $$" : "exec sleep 600"),
+                    shutdown,
+                    Timeline.system(),
+                    () -> {});
+            // The exit of the command can be noticed before the signal.
+            await().until(() -> !toCommand || !command.isRunning());
+            if (toTool) {
+                shutdown.signalled("TERM", Log.of("test"));
+            }
+
+            assertThat(command.stop(0)).isEqualTo(143);
+        });
+
+        assertThat(log.matches("(?s).*warning.*only elb-presence may get the stop signal.*"))
+                .isEqualTo(warns);
+    }
+
+    @Test
+    void aHelperWithoutAHandlerIsStoppedAndTheExitCodeIsTheCommands() {
+        SupervisedCommand command =
+                launch("trap 'exit 3' TERM; sh -c \"$1\" & wait", "echo $$ > pid; exec sleep 600", Timeline.system());
+
+        assertThat(command.stop(0)).isEqualTo(3);
+
+        assertThat(isHelperRunning()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '`',
+            value = {"sh, trap '' TERM;", "setsid sh, trap exit TERM;"})
+    void aHelperThatIgnoresTheSignalOrHasItsOwnSessionIsLeftAlone(String shell, String trap) {
+        SupervisedCommand command = launch(
+                shell + " -c \"$1\" & wait", trap + " echo $$ > pid; while :; do sleep 0.05; done", Timeline.system());
+
+        assertThat(InProcess.logOf(() -> command.stop(0))).isEmpty();
+
+        assertThat(isHelperRunning()).isTrue();
+    }
+
+    @Test
+    void aCommandThatExitsByItselfKeepsItsHelper() {
+        SupervisedCommand command = launch("sh -c \"$1\" & exit 4", STUBBORN, Timeline.system());
+        await().until(() -> !command.isRunning());
+
+        assertThat(command.stop(0)).isEqualTo(4);
+
+        assertThat(isHelperRunning()).isTrue();
+        assertThat(folder.resolve("signals")).doesNotExist();
+    }
+
+    @Test
+    void aProcessGetsOneSignalAndIsNotKilledAfterTheWait() {
+        try (Simulation simulation = new Simulation()) {
+            Simulation.Host host = simulation.host();
+            SupervisedCommand command = launch("sh -c \"$1\"; exit", STUBBORN, host);
+
+            String log = InProcess.logOf(() -> assertThat(command.stop(0)).isEqualTo(143));
+
+            assertThat(simulation.elapsed()).isEqualTo(Duration.ofSeconds(60));
+            assertThat(log).containsOnlyOnce("sent SIGTERM").contains("still running 60s after its exit", "sh[");
+        }
+        await().until(() -> Files.exists(folder.resolve("signals")));
+        assertThat(isHelperRunning()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSecondSignalKillsTheDescendants(boolean hasCommandExited) {
+        SupervisedCommand command = launch("sh -c \"$1\"; exit", STUBBORN, Timeline.system());
+        shutdown.signalled("TERM", Log.of("test"));
+        if (hasCommandExited) {
+            Timeline.system().start("stop", () -> command.stop(0));
+            await().until(() -> !command.isRunning());
+        }
+
+        shutdown.signalled("INT", Log.of("test"));
+
+        await().until(() -> !command.isRunning() && !isHelperRunning());
+    }
+}
