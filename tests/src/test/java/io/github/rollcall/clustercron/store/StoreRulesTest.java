@@ -210,7 +210,7 @@ class StoreRulesTest {
 
         @Test
         void aStandbyTakesNoSlotUntilTheEarlierRunIsOverOrLost() {
-            Simulation.Host master = start("1h", ofMinutes(600));
+            Simulation.Host master = start("1h", Duration.ofHours(10));
             time.sleep(ofMinutes(60));
 
             run("i-2", new Turn(clock.instant().plusSeconds(60), () -> true), mayRetry -> SUCCESS);
