@@ -6,6 +6,8 @@ import io.github.rollcall.clustercron.command.RunResult;
 import io.github.rollcall.clustercron.coordination.CoordinatedRun;
 import io.github.rollcall.clustercron.coordination.CoordinatedRun.Turn;
 import io.github.rollcall.clustercron.coordination.Skip;
+import io.github.rollcall.clustercron.election.Election;
+import io.github.rollcall.clustercron.election.ElectionReport;
 import io.github.rollcall.clustercron.election.ElectionResult;
 import io.github.rollcall.clustercron.election.ElectionResult.Elected;
 import io.github.rollcall.clustercron.election.ElectionResult.InDoubt;
@@ -158,7 +160,7 @@ public final class ClusterCronService {
                     self.id(), () -> shutdown.nanoTime() - validUntil < 0 || isEligibleNow(self, elected.election()));
         }
         if (result instanceof NotElected lost) {
-            MasterElection election = lost.election();
+            Election election = lost.election();
             report(self, election);
             // During a deployment, no member may be in service. This node may be when the grace period ends.
             return election.isEligible() || election.master() == null
@@ -217,7 +219,7 @@ public final class ClusterCronService {
     }
 
     /** With a grace period, waits and then takes the slot if it is still free. */
-    private int standBy(InstanceIdentity self, MasterElection election) {
+    private int standBy(InstanceIdentity self, Election election) {
         if (grace.isEmpty()) {
             return skipped(Skip.NOT_MASTER);
         }
@@ -277,10 +279,10 @@ public final class ClusterCronService {
      * @param earlier the election at the start
      * @throws RollcallException if this node's health is unknown
      */
-    private boolean isEligibleNow(InstanceIdentity self, MasterElection earlier) {
+    private boolean isEligibleNow(InstanceIdentity self, Election earlier) {
         // A node that was in service does not retry, because the slot could end in the meantime.
         ElectionResult result = elector.elect(self, earlier.isEligible() ? Duration.ZERO : Elector.USUAL_RETRY);
-        MasterElection latest = electionOf(result).orElse(earlier);
+        Election latest = electionOf(result).orElse(earlier);
         if (result instanceof Undecided undecided) {
             boolean wasInService = earlier.isEligible() || latest.isEligible();
             if (!wasInService
@@ -297,7 +299,7 @@ public final class ClusterCronService {
         return latest.isEligible();
     }
 
-    private static Optional<MasterElection> electionOf(ElectionResult result) {
+    private static Optional<Election> electionOf(ElectionResult result) {
         if (result instanceof Elected elected) {
             return Optional.of(elected.election());
         }
@@ -307,7 +309,7 @@ public final class ClusterCronService {
         return result instanceof InDoubt doubt ? Optional.of(doubt.election()) : Optional.empty();
     }
 
-    private void report(InstanceIdentity self, MasterElection election) {
+    private void report(InstanceIdentity self, Election election) {
         Log of = Log.of(fleet);
         if (election.master() == null) {
             of.error(election.summary());
@@ -334,13 +336,13 @@ public final class ClusterCronService {
         return explain(out, ElectionReport::json);
     }
 
-    private int explain(PrintStream out, Function<MasterElection, String> format) {
+    private int explain(PrintStream out, Function<Election, String> format) {
         warnAboutSlot();
         ElectionResult result = elector.elect(identity.get(), Duration.ZERO);
         if (result instanceof Unavailable unavailable) {
             throw unavailable.failure();
         }
-        MasterElection election = electionOf(result).orElseThrow();
+        Election election = electionOf(result).orElseThrow();
         out.print(format.apply(election));
         if (result instanceof InDoubt doubt) {
             throw doubt.failure();

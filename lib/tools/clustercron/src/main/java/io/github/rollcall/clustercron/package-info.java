@@ -4,7 +4,7 @@
  * <p>Safety rules, with their classes and tests:
  *
  * <ul>
- *   <li>Which node is the master: {@code MasterElection}. Tested by {@code MasterElectionTest}.
+ *   <li>Which node is the master: {@code Election}. Tested by {@code MasterElectionTest}.
  *   <li>When a standby takes a job, and what {@code --on-error} does: {@code ClusterCronService}. Tested by
  *       {@code TurnRulesTest}.
  *   <li>A job runs only if it is not paused and the store has acknowledged its claim: {@code CoordinatedRun},

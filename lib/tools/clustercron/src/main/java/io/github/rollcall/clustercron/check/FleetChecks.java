@@ -6,8 +6,8 @@ import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.check.internal.Remedies;
-import io.github.rollcall.clustercron.MasterElection;
 import io.github.rollcall.clustercron.election.AutoScalingMembers;
+import io.github.rollcall.clustercron.election.Election;
 import io.github.rollcall.clustercron.election.Fleet;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
@@ -58,10 +58,7 @@ public final class FleetChecks {
                 "membership",
                 members.and(self, Map::entry),
                 known -> membership(
-                        fleet,
-                        known.getValue(),
-                        MasterElection.of(known.getKey(), known.getValue(), spread),
-                        identity));
+                        fleet, known.getValue(), Election.of(known.getKey(), known.getValue(), spread), identity));
     }
 
     private static Fact<List<MemberHealth>> ofGroup(
@@ -89,8 +86,7 @@ public final class FleetChecks {
                         + " of " + all.size()));
     }
 
-    private static Finding membership(
-            Fleet fleet, InstanceIdentity self, MasterElection election, IdentityOptions identity) {
+    private static Finding membership(Fleet fleet, InstanceIdentity self, Election election, IdentityOptions identity) {
         if (election.self() == null) {
             Optional<String> state = stateOutOfService(identity);
             if (state.isPresent()) {

@@ -1,6 +1,5 @@
 package io.github.rollcall.clustercron.election;
 
-import io.github.rollcall.clustercron.MasterElection;
 import io.github.rollcall.tool.RollcallException;
 import org.jspecify.annotations.NullMarked;
 
@@ -8,13 +7,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public sealed interface ElectionResult {
     /** This node is the master. */
-    record Elected(MasterElection election) implements ElectionResult {}
+    record Elected(Election election) implements ElectionResult {}
 
     /** Another node is the master, or no member is in service. */
-    record NotElected(MasterElection election) implements ElectionResult {}
+    record NotElected(Election election) implements ElectionResult {}
 
     /** AWS listed the members, but it cannot determine the health of the member that would be the master. */
-    record InDoubt(MasterElection election, RollcallException failure) implements Undecided {}
+    record InDoubt(Election election, RollcallException failure) implements Undecided {}
 
     /** AWS did not list the members. */
     record Unavailable(RollcallException failure) implements Undecided {}

@@ -1,6 +1,5 @@
 package io.github.rollcall.clustercron.election;
 
-import io.github.rollcall.clustercron.MasterElection;
 import io.github.rollcall.clustercron.election.ElectionResult.Elected;
 import io.github.rollcall.clustercron.election.ElectionResult.InDoubt;
 import io.github.rollcall.clustercron.election.ElectionResult.NotElected;
@@ -83,9 +82,9 @@ public final class Elector {
     }
 
     private ElectionResult attempt(InstanceIdentity self) {
-        MasterElection election;
+        Election election;
         try {
-            election = MasterElection.of(health.get(), self, spread);
+            election = Election.of(health.get(), self, spread);
         } catch (RollcallException e) {
             return new Unavailable(e);
         }

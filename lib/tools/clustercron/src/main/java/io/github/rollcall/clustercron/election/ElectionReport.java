@@ -1,4 +1,4 @@
-package io.github.rollcall.clustercron;
+package io.github.rollcall.clustercron.election;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -9,11 +9,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Formats the output of {@code --explain}. */
 @NullMarked
-final class ElectionReport {
+public final class ElectionReport {
     private ElectionReport() {}
 
     /** Returns the members as a table, followed by the result unless the master's health is in doubt. */
-    static String text(MasterElection election) {
+    public static String text(Election election) {
         TextTable table = new TextTable("MEMBER", "STATE", "AWS SAYS", "CHOSEN", "THIS");
         for (MemberHealth health : election.members()) {
             String id = health.member().id();
@@ -31,7 +31,7 @@ final class ElectionReport {
     }
 
     /** Returns one object, whose members have the field names of {@code /status.json}. A master in doubt is null. */
-    static String json(MasterElection election) {
+    public static String json(Election election) {
         JsonArray members = new JsonArray();
         for (MemberHealth health : election.members()) {
             JsonObject member = new JsonObject();
