@@ -14,7 +14,6 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.github.rollcall.compatibility.LibraryApi;
-import io.github.rollcall.etcdcluster.snapshot.Snapshot;
 import io.github.rollcall.harness.Library;
 import io.github.rollcall.lifecycle.Progress;
 import java.io.IOException;
@@ -43,7 +42,7 @@ class PackagesTest {
             "membership", List.of("lifecycle", "etcd", "loadbalancer", "aws", "ec2", "check", "tool"));
 
     private static final List<String> TOOLS =
-            List.of("elbpresence", "lbmanager", "clustercron", "etcdcluster", "containers", "install");
+            List.of("elbpresence", "lbmanager", "clustercron", "etcdcluster", "containers");
 
     private static final JavaClasses LIBRARY = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -85,24 +84,26 @@ class PackagesTest {
         slices().matching(ROOT + "(**)").should().beFreeOfCycles().check(LIBRARY.that(INTERNAL));
     }
 
-    /** A record, an enum or an interface carries data or names a port. The other classes are the callers of the machinery. */
+    /** A type of the library's interface keeps its package, so the other packages of its tool may use it. */
     @ParameterizedTest
     @MethodSource("tools")
-    void machineryUsesOnlyValueTypesOfItsTool(String name) {
-        assertThat(LIBRARY.that(INTERNAL))
-                .filteredOn(type -> isIn(type, name))
-                .flatExtracting(JavaClass::getDirectDependenciesFromSelf)
-                .filteredOn(use -> use.getOriginClass()
-                        .getPackageName()
-                        .replaceFirst("\\.internal.*", "")
-                        .equals(use.getTargetClass().getPackageName()))
-                .filteredOn(use -> !isValueType(use.getTargetClass()))
-                .isEmpty();
+    void theImportsOfAToolPointOneWay(String name) {
+        assertThat(LIBRARY).filteredOn(type -> isIn(type, name)).isNotEmpty().noneMatch(INTERNAL);
+        slices().matching(ROOT + "(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(DescribedPredicate.alwaysTrue(), ours(type -> LibraryApi.has(type.getName())))
+                .check(LIBRARY.that(ours(type -> isIn(type, name))));
     }
 
-    /** {@code Snapshot} is a class because it owns a file, but it is only the argument of {@code BackupStore}. */
-    private static boolean isValueType(JavaClass type) {
-        return type.isRecord() || type.isEnum() || type.isInterface() || type.isEquivalentTo(Snapshot.class);
+    @ParameterizedTest
+    @MethodSource("tools")
+    void everyPackageOfAToolIsDescribed(String name) throws IOException {
+        assertThat(Library.sources())
+                .filteredOn(file -> file.toString().contains("/rollcall/" + name + "/"))
+                .isNotEmpty()
+                .allSatisfy(file ->
+                        assertThat(file.resolveSibling("package-info.java")).exists());
     }
 
     @Test
@@ -118,13 +119,19 @@ class PackagesTest {
         return type.isTopLevelClass() && !type.getSimpleName().equals("package-info");
     }
 
-    /** A package and its internal packages form one unit, because the internal types use the public types that call them. */
+    /**
+     * A package and its internal packages form one unit, because the internal types use the public types that call them. So does a
+     * tool, whose packages have their own rule.
+     */
     private static SliceAssignment packagesWithTheirInternals() {
         return new SliceAssignment() {
             @Override
             public SliceIdentifier getIdentifierOf(JavaClass type) {
                 return type.getPackageName().startsWith(ROOT)
-                        ? SliceIdentifier.of(type.getPackageName().replaceFirst("\\.internal(\\..*)?$", ""))
+                        ? SliceIdentifier.of(TOOLS.stream()
+                                .filter(tool -> isIn(type, tool))
+                                .findFirst()
+                                .orElse(type.getPackageName().replaceFirst("\\.internal(\\..*)?$", "")))
                         : SliceIdentifier.ignore();
             }
 
@@ -163,7 +170,7 @@ class PackagesTest {
                 "script.internal",
                 "clustercron.election",
                 "membership.internal",
-                "lbmanager.internal.check",
+                "lbmanager.check",
                 "etcdcluster");
     }
 
@@ -207,7 +214,12 @@ class PackagesTest {
                 "membership",
                 "elbpresence",
                 "script",
-                "lbmanager.internal",
+                "lbmanager.announce",
+                "lbmanager.check",
+                "lbmanager.keys",
+                "lbmanager.reconcile",
+                "lbmanager.status",
+                "lbmanager.v2",
                 "containers.discovery",
                 "containers.publish",
                 "containers.replica",

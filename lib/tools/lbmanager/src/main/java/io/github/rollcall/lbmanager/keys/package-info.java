@@ -1,2 +1,6 @@
-/** Indexes the keys in etcd by load balancer, finds keys that have no effect, and imports keys from etcd's v2 API. */
+/**
+ * Decides which members the keys in etcd ask for. {@code DesiredMembers} is the rule for the two classes, {@code
+ * KeyIndex} applies it to each load balancer, and {@code VanishedKeys} handles keys that disappear during a gap in the
+ * watch.
+ */
 package io.github.rollcall.lbmanager.keys;

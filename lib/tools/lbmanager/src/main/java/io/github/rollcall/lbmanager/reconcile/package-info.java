@@ -1,2 +1,5 @@
-/** Compares each load balancer with its keys, plans the next step and applies it. */
+/**
+ * Compares each load balancer with its keys, plans the next step and applies it. {@code Planner} and {@code RoomRule}
+ * are the rules, and {@code ReconcileLoop} schedules the work.
+ */
 package io.github.rollcall.lbmanager.reconcile;

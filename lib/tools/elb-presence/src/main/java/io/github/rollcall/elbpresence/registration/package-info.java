@@ -1,0 +1,6 @@
+/**
+ * Decides when the instance is in service in a target, and when it has left. {@code TargetRegistration} and {@code
+ * Readiness} have the rules for joining, and {@code TargetRoute} has those for leaving. The modes that exit after one
+ * step are here too.
+ */
+package io.github.rollcall.elbpresence.registration;
