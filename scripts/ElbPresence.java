@@ -10,7 +10,7 @@ import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.elbpresence.ElbPresenceCheck;
 import io.github.rollcall.elbpresence.ElbPresenceService;
-import io.github.rollcall.elbpresence.target.TimingOptions;
+import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;

@@ -16,7 +16,7 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.elbpresence.ElbPresenceService;
-import io.github.rollcall.elbpresence.target.TimingOptions;
+import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;

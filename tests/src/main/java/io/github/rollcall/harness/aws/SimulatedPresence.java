@@ -4,7 +4,7 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.elbpresence.ElbPresenceService;
-import io.github.rollcall.elbpresence.target.TimingOptions;
+import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;

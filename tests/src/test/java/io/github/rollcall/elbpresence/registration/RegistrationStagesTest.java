@@ -3,9 +3,9 @@ package io.github.rollcall.elbpresence.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.elbpresence.target.Failure;
-import io.github.rollcall.elbpresence.target.Target;
-import io.github.rollcall.elbpresence.target.TimingOptions;
+import io.github.rollcall.elbpresence.targets.Failure;
+import io.github.rollcall.elbpresence.targets.Target;
+import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.lifecycle.internal.Period;

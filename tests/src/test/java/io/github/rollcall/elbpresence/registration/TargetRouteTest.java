@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.elbpresence.registration.TargetRoute.UsedBy;
-import io.github.rollcall.elbpresence.target.Target;
+import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.lifecycle.SampleTrigger;

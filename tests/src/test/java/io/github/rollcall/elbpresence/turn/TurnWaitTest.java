@@ -5,8 +5,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.elbpresence.target.Target;
-import io.github.rollcall.elbpresence.target.TimingOptions;
+import io.github.rollcall.elbpresence.targets.Target;
+import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.ScriptedHealth;

@@ -1,7 +1,7 @@
 package io.github.rollcall.elbpresence.daemon;
 
 import io.github.rollcall.check.internal.Finding;
-import io.github.rollcall.elbpresence.target.TimingOptions;
+import io.github.rollcall.elbpresence.targets.TimingOptions;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 

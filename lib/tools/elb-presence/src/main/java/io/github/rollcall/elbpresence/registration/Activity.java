@@ -1,7 +1,7 @@
 package io.github.rollcall.elbpresence.registration;
 
-import io.github.rollcall.elbpresence.target.Failure;
-import io.github.rollcall.elbpresence.target.Target;
+import io.github.rollcall.elbpresence.targets.Failure;
+import io.github.rollcall.elbpresence.targets.Target;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.github.rollcall.elbpresence.registration;
 
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.SingleAttempt;
-import io.github.rollcall.elbpresence.target.Target;
+import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;

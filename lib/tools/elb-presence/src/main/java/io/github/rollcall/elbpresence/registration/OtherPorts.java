@@ -1,6 +1,6 @@
 package io.github.rollcall.elbpresence.registration;
 
-import io.github.rollcall.elbpresence.target.Target;
+import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
 import io.github.rollcall.tool.RollcallException;

@@ -1,6 +1,6 @@
 package io.github.rollcall.elbpresence.registration;
 
-import io.github.rollcall.elbpresence.target.Failure;
+import io.github.rollcall.elbpresence.targets.Failure;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;

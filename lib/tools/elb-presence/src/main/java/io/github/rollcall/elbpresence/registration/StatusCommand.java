@@ -1,7 +1,7 @@
 package io.github.rollcall.elbpresence.registration;
 
-import io.github.rollcall.elbpresence.target.Target;
-import io.github.rollcall.elbpresence.target.TimingOptions;
+import io.github.rollcall.elbpresence.targets.Target;
+import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;

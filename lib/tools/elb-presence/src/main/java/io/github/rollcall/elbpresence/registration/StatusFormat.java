@@ -3,7 +3,7 @@ package io.github.rollcall.elbpresence.registration;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.github.rollcall.elbpresence.target.Target;
+import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.TextTable;
 import io.github.rollcall.tool.internal.PrintableJson;

@@ -2,10 +2,10 @@ package io.github.rollcall.elbpresence.registration;
 
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.Polling;
-import io.github.rollcall.elbpresence.target.Failure;
-import io.github.rollcall.elbpresence.target.Failure.Contact;
-import io.github.rollcall.elbpresence.target.Target;
-import io.github.rollcall.elbpresence.target.TimingOptions;
+import io.github.rollcall.elbpresence.targets.Failure;
+import io.github.rollcall.elbpresence.targets.Failure.Contact;
+import io.github.rollcall.elbpresence.targets.Target;
+import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;

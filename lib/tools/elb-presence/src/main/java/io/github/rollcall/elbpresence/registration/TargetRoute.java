@@ -1,9 +1,9 @@
 package io.github.rollcall.elbpresence.registration;
 
 import io.github.rollcall.aws.AwsErrors;
-import io.github.rollcall.elbpresence.target.Failure;
-import io.github.rollcall.elbpresence.target.Failure.Contact;
-import io.github.rollcall.elbpresence.target.Target;
+import io.github.rollcall.elbpresence.targets.Failure;
+import io.github.rollcall.elbpresence.targets.Failure.Contact;
+import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
 import io.github.rollcall.lifecycle.internal.LeavePolicy;
 import io.github.rollcall.lifecycle.internal.Period;

@@ -1,6 +1,6 @@
 package io.github.rollcall.elbpresence.registration;
 
-import io.github.rollcall.elbpresence.target.Target;
+import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;

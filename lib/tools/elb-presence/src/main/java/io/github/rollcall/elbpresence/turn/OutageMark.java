@@ -1,6 +1,6 @@
 package io.github.rollcall.elbpresence.turn;
 
-import io.github.rollcall.elbpresence.target.MarkFile;
+import io.github.rollcall.elbpresence.targets.MarkFile;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.internal.Timeline;
 import java.io.IOException;

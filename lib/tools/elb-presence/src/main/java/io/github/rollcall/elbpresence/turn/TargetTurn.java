@@ -2,7 +2,7 @@ package io.github.rollcall.elbpresence.turn;
 
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.SingleAttempt;
-import io.github.rollcall.elbpresence.target.Target;
+import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.elbpresence.turn.TurnRule.Hosts;
 import io.github.rollcall.elbpresence.turn.TurnRule.Reserve;
 import io.github.rollcall.elbpresence.turn.TurnRule.Seen;

@@ -1,7 +1,7 @@
 package io.github.rollcall.elbpresence.turn;
 
-import io.github.rollcall.elbpresence.target.Target;
-import io.github.rollcall.elbpresence.target.TimingOptions;
+import io.github.rollcall.elbpresence.targets.Target;
+import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.elbpresence.turn.TargetTurn.Departure;
 import io.github.rollcall.elbpresence.turn.TurnRule.Reserve;
 import io.github.rollcall.elbpresence.turn.TurnRule.Verdict;

@@ -1,4 +1,4 @@
-package io.github.rollcall.elbpresence.target;
+package io.github.rollcall.elbpresence.targets;
 
 import io.github.rollcall.lifecycle.internal.LeavePolicy;
 import io.github.rollcall.tool.OptionGroup;

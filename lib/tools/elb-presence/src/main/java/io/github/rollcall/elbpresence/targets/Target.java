@@ -1,8 +1,8 @@
-package io.github.rollcall.elbpresence.target;
+package io.github.rollcall.elbpresence.targets;
 
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.elbpresence.target.Failure.Contact;
+import io.github.rollcall.elbpresence.targets.Failure.Contact;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;

@@ -1,4 +1,4 @@
-package io.github.rollcall.elbpresence.target;
+package io.github.rollcall.elbpresence.targets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;

@@ -1,4 +1,4 @@
-package io.github.rollcall.elbpresence.target;
+package io.github.rollcall.elbpresence.targets;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;

@@ -1,4 +1,4 @@
-package io.github.rollcall.elbpresence.target;
+package io.github.rollcall.elbpresence.targets;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,0 +1,5 @@
+/**
+ * Makes the single calls for this instance in one load balancer, which is a {@code Target}. {@code DepartureMark} remembers a
+ * deregistration for the next process, and {@code TimingOptions} has the timeouts.
+ */
+package io.github.rollcall.elbpresence.targets;
