@@ -117,7 +117,7 @@ public final class Installer {
             Path expected = UnitScripts.LOCAL.resolve(tool);
             if (!UnitScripts.of(tool).isEmpty() && !isSame(scripts, expected)) {
                 Log.of(tool)
-                        .warn(
+                        .info(
                                 "the units start only after root has copied their scripts",
                                 "from",
                                 scripts,
