@@ -77,7 +77,7 @@ class RunReportTest {
 
     @ParameterizedTest
     @CsvSource({
-        "elbpresence.TurnRuleTest, ''",
+        "elbpresence.turn.TurnRuleTest, ''",
         "checks.NewCodeTest, linters shellcheck",
         "tests.IamPolicyTest#clusterCronWorksWithExactlyItsActions, core",
         "tests.IamPolicyTest, shellcheck core rest",

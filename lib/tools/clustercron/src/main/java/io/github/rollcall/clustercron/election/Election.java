@@ -32,10 +32,6 @@ import org.jspecify.annotations.Nullable;
 public record Election(List<MemberHealth> members, @Nullable String master, @Nullable String self, String rule) {
     private static final Predicate<MemberHealth> IN_SERVICE = h -> h.state() == State.IN_SERVICE;
 
-    /** A transient error of AWS hides the health. A state that this version does not know could last, so it is no doubt. */
-    private static final Predicate<MemberHealth> IN_DOUBT =
-            h -> h.isTemporarilyUnknown() && ("Unknown".equals(h.word()) || "unavailable".equals(h.word()));
-
     /**
      * Chooses the master of members in any order.
      *
@@ -54,6 +50,12 @@ public record Election(List<MemberHealth> members, @Nullable String master, @Nul
                 spread == null ? "the first in alphabetic order" : "the one that the hash of '" + spread + "' prefers");
     }
 
+    /** A transient error of AWS hides the health. A state that this version does not know could last, so it is no doubt. */
+    private static boolean isInDoubt(MemberHealth health) {
+        return health.isTemporarilyUnknown()
+                && ("Unknown".equals(health.word()) || "unavailable".equals(health.word()));
+    }
+
     private static String id(MemberHealth health) {
         return health.member().id();
     }
@@ -64,7 +66,7 @@ public record Election(List<MemberHealth> members, @Nullable String master, @Nul
                 ? Comparator.reverseOrder()
                 : (a, b) -> Long.compareUnsigned(weight(spread, a), weight(spread, b));
         return members.stream()
-                .filter(IN_SERVICE.or(IN_DOUBT))
+                .filter(IN_SERVICE.or(Election::isInDoubt))
                 .map(Election::id)
                 .max(order)
                 .orElse(null);
@@ -131,7 +133,7 @@ public record Election(List<MemberHealth> members, @Nullable String master, @Nul
 
     /** Returns true if this instance is in service, or its health is in doubt. */
     public boolean mayBeInService() {
-        return has(self, IN_SERVICE.or(IN_DOUBT));
+        return has(self, IN_SERVICE.or(Election::isInDoubt));
     }
 
     private boolean has(@Nullable String id, Predicate<MemberHealth> health) {
