@@ -1,5 +1,6 @@
 package io.github.rollcall.lifecycle;
 
+import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
@@ -26,6 +27,7 @@ public final class LeaveOptions extends OptionGroup {
     private static final String IN_UNITS = "spot,scale-in";
 
     private final Set<Reason> reasons = EnumSet.noneOf(Reason.class);
+    private boolean isGiven;
 
     /** This is null if the options are not part of a command line. */
     @Spec
@@ -37,9 +39,11 @@ public final class LeaveOptions extends OptionGroup {
     @Option(
             names = "--leave-on",
             paramLabel = "LIST",
-            description = "Leave while one of these notices applies: spot, scale-in, rebalance, maintenance; separate"
-                    + " them with commas (default: none).")
+            description =
+                    "Leave while one of these notices applies: spot, scale-in, rebalance, maintenance; separate"
+                            + " them with commas (default: spot,scale-in for a daemon that registers or announces this instance, otherwise none).")
     void setLeaveOn(List<String> lists) {
+        isGiven = !lists.isEmpty();
         reasons.clear();
         for (String list : lists) {
             for (String name : (list.isBlank() ? IN_UNITS : list).split(",", -1)) {
@@ -72,6 +76,22 @@ public final class LeaveOptions extends OptionGroup {
             defaultValue = "10m",
             description = "How long before a scheduled event the instance leaves (default: ${DEFAULT-VALUE}).")
     Duration maintenanceLead = Duration.ofMinutes(10);
+
+    /**
+     * Selects {@code spot,scale-in} for a daemon that represents this instance, unless the command line has {@code --leave-on} or
+     * {@code --instance-id}. An instance that is already detached at the start then stays in service. Call it before you create the
+     * lifecycle, and only if the daemon reads its instance from the metadata service.
+     */
+    public void useDaemonDefault(IdentityOptions identity) {
+        if (spec != null && !isGiven && !identity.isInstanceIdGiven()) {
+            reasons.addAll(Set.of(Reason.SPOT, Reason.SCALE_IN));
+        }
+    }
+
+    /** Returns true if the command line has {@code --leave-on}. */
+    public boolean isGiven() {
+        return isGiven;
+    }
 
     /** Returns the notices that {@code --leave-on} selects. */
     public Set<Reason> reasons() {
@@ -131,6 +151,11 @@ public final class LeaveOptions extends OptionGroup {
         leaveOn.addAll(reasons);
         leaveOn.addAll(implied);
         NoticeRules rules = new NoticeRules(rebalanceHold, maintenanceLead);
-        return new NoticeReader(metadata, leaveOn, observed, rules, timeline, TargetStateFile.of(environment()));
+        NoticeReader reader =
+                new NoticeReader(metadata, leaveOn, observed, rules, timeline, TargetStateFile.of(environment()));
+        if (!isGiven && reasons.contains(Reason.SCALE_IN) && !implied.contains(Reason.SCALE_IN)) {
+            reader.ignoreEarlierDetachment();
+        }
+        return reader;
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Follows the lifecycle of this instance for one run of a tool. It polls the metadata service for notices, tells the
  * tool whether the instance should be present, and completes lifecycle hooks as the tool reports its progress.
  *
- * <p>{@link LeaveOptions} and {@link HookOptions} create it. If none of their options is given, it starts no thread,
+ * <p>{@link LeaveOptions} and {@link HookOptions} create it. If they select no notice and no hook, it starts no thread,
  * makes no call and always reports {@link Presence#PRESENT}. A script without those options uses {@link #watching}.
  * Thread-safe.
  */

@@ -30,6 +30,16 @@ final class NoticeReader {
     /** The presence and the target state as of one moment. */
     record Reading(Presence presence, TargetState target) {}
 
+    /** What the target state {@code Detached} means for the presence. */
+    private enum Detachment {
+        /** It is a notice. */
+        APPLIES,
+        /** No state has been read yet. If the first state is {@code Detached}, it is ignored. */
+        UNREAD,
+        /** The instance has been detached since before the start. */
+        IGNORED
+    }
+
     private final Function<String, Optional<String>> metadata;
     private final Set<Reason> leaveOn;
     private final Set<Reason> polled = EnumSet.noneOf(Reason.class);
@@ -39,6 +49,7 @@ final class NoticeReader {
     private final Map<Reason, Absent> notices = new EnumMap<>(Reason.class);
     private final TargetStateTracker target;
     private boolean hasExpiredSpotNotice;
+    private Detachment detachment = Detachment.APPLIES;
     private volatile Reading reading = new Reading(Presence.PRESENT, TargetState.UNKNOWN);
 
     /**
@@ -63,6 +74,11 @@ final class NoticeReader {
         this.target = new TargetStateTracker(file, () -> instanceId(Reason.SCALE_IN));
         polled.addAll(leaveOn);
         polled.addAll(observed);
+    }
+
+    /** Keeps the instance present if it is already detached at the first poll. A later detachment is still a notice. */
+    synchronized void ignoreEarlierDetachment() {
+        detachment = Detachment.UNREAD;
     }
 
     /**
@@ -103,11 +119,24 @@ final class NoticeReader {
             metadata.apply(NoticePaths.of(Reason.SCALE_IN))
                     .map(NoticeRules::targetState)
                     .ifPresentOrElse(target::found, target::notFound);
+            followDetachment();
         } catch (RollcallException e) {
             target.failed();
             throw e;
         } finally {
-            remember(Reason.SCALE_IN, NoticeRules.scaleIn(target.state()));
+            boolean isIgnored = target.state() == TargetState.DETACHED && detachment != Detachment.APPLIES;
+            remember(Reason.SCALE_IN, isIgnored ? Presence.PRESENT : NoticeRules.scaleIn(target.state()));
+        }
+    }
+
+    private void followDetachment() {
+        if (target.state() != TargetState.DETACHED) {
+            detachment = Detachment.APPLIES;
+        } else if (detachment == Detachment.UNREAD) {
+            detachment = Detachment.IGNORED;
+            Log.of("lifecycle")
+                    .warn(
+                            "the instance was detached from its Auto Scaling group before this start, and stays in service");
         }
     }
 

@@ -22,11 +22,11 @@ public final class NoticeChecks {
 
     /** Adds a row for each notice that the options need. For {@code --instance-id}, hooks can read the state from Auto Scaling instead. */
     public static void add(Checklist list, IdentityOptions identity, LeaveOptions leave, HookOptions hooks) {
+        Set<Reason> forHooks =
+                identity.isInstanceIdGiven() ? Set.of() : HookNotices.of(hooks).read();
         Set<Reason> reasons = EnumSet.noneOf(Reason.class);
         reasons.addAll(leave.reasons());
-        if (!identity.isInstanceIdGiven()) {
-            reasons.addAll(HookNotices.of(hooks).read());
-        }
+        reasons.addAll(forHooks);
         if (reasons.isEmpty()) {
             return;
         }
@@ -35,10 +35,23 @@ public final class NoticeChecks {
         Fact<String> service =
                 list.find("notices", () -> ownId(metadata), id -> Finding.ok("read for the instance " + id));
         for (Reason reason : reasons) {
+            boolean isRequested = leave.isGiven() || forHooks.contains(reason);
             list.add(
                     "notice " + reason,
                     service,
-                    id -> describe(reason, metadata.readWithRetries(NoticePaths.of(reason))));
+                    id -> isRequested
+                            ? describe(reason, metadata.readWithRetries(NoticePaths.of(reason)))
+                            : describeDefault(reason, metadata));
+        }
+    }
+
+    /** Nobody has asked for this notice, so the instance need not be in a group, and a proxy may deny the path. */
+    private static Finding describeDefault(Reason reason, InstanceMetadataClient metadata) {
+        try {
+            return readable(metadata.readWithRetries(NoticePaths.of(reason)));
+        } catch (RollcallException e) {
+            return Finding.warning(
+                    e.problem() + "; this notice would be missed", "see docs/lifecycle.md#troubleshooting");
         }
     }
 
@@ -58,6 +71,10 @@ public final class NoticeChecks {
                                     "the metadata service has no target lifecycle state",
                                     "check that the instance is in an Auto Scaling group; AWS can also omit the state after a stop and start"));
         }
+        return readable(document);
+    }
+
+    private static Finding readable(Optional<String> document) {
         return Finding.ok(document.filter(text -> !text.equals("[]"))
                 .map(text -> "can be read, and is " + Printable.quote(text))
                 .orElse("can be read; there is no notice now"));
