@@ -7,7 +7,6 @@ import io.github.rollcall.tool.internal.ProcessEntry;
 import io.github.rollcall.tool.internal.ProcessEntry.OnSigterm;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,30 +23,22 @@ class DescendantRuleTest {
     }
 
     @Test
-    void theListHasTheDescendantsInTheSessionThatDoNotIgnoreTheSignal() {
+    void theTreeHasTheKnownProcessesAndTheirDescendantsWithParentsFirst() {
+        ProcessEntry command = process(COMMAND, TOOL, SESSION, OnSigterm.DEFAULT);
+        ProcessEntry orphan = process(25, COMMAND, SESSION, OnSigterm.DEFAULT);
         List<ProcessEntry> all = List.of(
                 process(3, 22, SESSION, OnSigterm.CAUGHT),
                 process(TOOL, 1, 4, OnSigterm.CAUGHT),
                 process(11, TOOL, SESSION, OnSigterm.CAUGHT),
-                process(COMMAND, TOOL, SESSION, OnSigterm.DEFAULT),
-                process(21, COMMAND, SESSION, OnSigterm.DEFAULT),
-                process(22, 21, SESSION, OnSigterm.IGNORED),
-                process(23, COMMAND, 23, OnSigterm.CAUGHT),
-                process(24, 23, 23, OnSigterm.CAUGHT),
-                process(25, 1, SESSION, OnSigterm.CAUGHT));
+                command,
+                process(22, COMMAND, SESSION, OnSigterm.IGNORED),
+                process(25, 1, SESSION, OnSigterm.CAUGHT),
+                process(26, 25, SESSION, OnSigterm.CAUGHT),
+                process(27, 1, SESSION, OnSigterm.CAUGHT));
 
-        assertThat(DescendantRule.descendants(TOOL, COMMAND, all))
+        assertThat(DescendantRule.tree(List.of(command, orphan), all))
                 .extracting(ProcessEntry::pid)
-                .containsExactlyInAnyOrder(21L, 3L);
-    }
-
-    @Test
-    void aForeignProcessWithTheIdOfTheCommandHasNoDescendantsToStop() {
-        List<ProcessEntry> all = List.of(
-                process(COMMAND, 1, SESSION, OnSigterm.DEFAULT), process(21, COMMAND, SESSION, OnSigterm.CAUGHT));
-
-        assertThat(DescendantRule.descendants(TOOL, COMMAND, all)).isEmpty();
-        assertThat(DescendantRule.descendants(TOOL, COMMAND, List.of())).isEmpty();
+                .containsExactly(COMMAND, 25L, 22L, 26L, 3L);
     }
 
     @Test
@@ -55,14 +46,29 @@ class DescendantRuleTest {
         ProcessEntry listed = process(21, COMMAND, SESSION, OnSigterm.CAUGHT);
         ProcessEntry reused =
                 new ProcessEntry(21, "server", COMMAND, 21, SESSION, listed.start() + 1, OnSigterm.CAUGHT);
-        ProcessEntry orphan = process(21, 1, SESSION, OnSigterm.DEFAULT);
+        ProcessEntry itsChild = process(22, 21, SESSION, OnSigterm.DEFAULT);
 
-        assertThat(Remaining.of(listed, Optional.of(reused))).isEmpty();
-        assertThat(Remaining.of(listed, Optional.empty())).isEmpty();
-        assertThat(Remaining.of(listed, Optional.of(orphan))).contains(new Remaining(orphan, true));
+        assertThat(DescendantRule.tree(List.of(listed), List.of(reused, itsChild)))
+                .isEmpty();
     }
 
-    /** A process is written as its ID, its parent's ID, and what it did with SIGTERM in the list and does now. */
+    @ParameterizedTest
+    @CsvSource({
+        "CAUGHT, IGNORED, 5, true",
+        "DEFAULT, DEFAULT, 5, true",
+        "IGNORED, IGNORED, 5, false",
+        "CAUGHT, CAUGHT, 21, false"
+    })
+    void aProcessThatIgnoredTheSignalOrHasLeftTheSessionIsLeftAlone(
+            OnSigterm listed, OnSigterm present, long session, boolean isStopped) {
+        assertThat(DescendantRule.isToBeStopped(
+                        process(21, COMMAND, SESSION, listed),
+                        process(21, 1, session, present),
+                        process(COMMAND, TOOL, SESSION, OnSigterm.DEFAULT)))
+                .isEqualTo(isStopped);
+    }
+
+    /** A process is written as its ID, its parent's ID, and what it did with SIGTERM in the list and does now. A star marks a request. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(
             textBlock =
@@ -79,6 +85,11 @@ class DescendantRuleTest {
             a logger outlives its server,   2 1 CAUGHT CAUGHT; 3 1 DEFAULT DEFAULT,          5000, 0,    false, 2
             a server has just started,      2 1 DEFAULT CAUGHT; 3 1 DEFAULT DEFAULT,         0,    0,    false, 2
             a logger writes its last lines, 3 1 DEFAULT DEFAULT,                             9000, 999,  true,  ''
+            a child finishes its request,   3 1 DEFAULT DEFAULT *; 4 1 DEFAULT DEFAULT,      29999, 0,   false, ''
+            so does a child with a handler, 3 1 CAUGHT CAUGHT *,                             29999, 0,   false, ''
+            so does the child's helper,     3 1 DEFAULT DEFAULT *; 4 3 DEFAULT DEFAULT,      29999, 0,   false, ''
+            its server is stopped at once,  2 1 DEFAULT DEFAULT; 3 2 DEFAULT DEFAULT *,      0,    0,    false, 2
+            a request has a limit,          3 1 DEFAULT DEFAULT *; 4 1 DEFAULT DEFAULT,      30000, 0,   false, 3
             the last processes are stopped, 3 1 DEFAULT DEFAULT; 4 1 DEFAULT DEFAULT,        9000, 1000, true,  3 4
             """)
     void theRuleChoosesTheProcesses(
@@ -91,7 +102,8 @@ class DescendantRuleTest {
                                 Long.parseLong(words[1]),
                                 SESSION,
                                 OnSigterm.valueOf(words[3])),
-                        words[2].equals("CAUGHT")))
+                        words[2].equals("CAUGHT"),
+                        words.length > 4))
                 .toList();
 
         assertThat(DescendantRule.onlyLastRemain(remaining)).as(setUp).isEqualTo(onlyLast);

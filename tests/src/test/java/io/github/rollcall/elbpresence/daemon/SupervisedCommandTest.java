@@ -3,12 +3,16 @@ package io.github.rollcall.elbpresence.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.elbpresence.daemon.DescendantRule.Remaining;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Ports;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.ProcessEntry;
 import io.github.rollcall.tool.internal.Timeline;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +29,23 @@ class SupervisedCommandTest {
     /** This process survives SIGTERM, and records it. */
     private static final String STUBBORN =
             "trap 'echo term >> signals' TERM; echo $$ > pid; while :; do sleep 0.05; done";
+
+    private static final String FORKING_SERVER =
+            """
+            import os, socketserver, time
+            server = os.getpid()
+            class Slow(socketserver.BaseRequestHandler):
+                def handle(self):
+                    open("requested", "w").close()
+                    while os.getppid() == server:
+                        time.sleep(0.05)
+                    time.sleep(4)
+                    self.request.sendall(b"done")
+                    open("finished", "w").close()
+            listener = socketserver.ForkingTCPServer(("127.0.0.1", %d), Slow)
+            print(server, file=open("pid", "w"), flush=True)
+            listener.serve_forever()
+            """;
 
     private final Shutdown shutdown = Shutdown.byCode();
     private Optional<ProcessHandle> helper = Optional.empty();
@@ -99,6 +120,67 @@ class SupervisedCommandTest {
         assertThat(InProcess.logOf(() -> command.stop(0))).isEmpty();
 
         assertThat(isHelperRunning()).isTrue();
+    }
+
+    /**
+     * The first step of the pipeline ends after the launcher has exited, and its shell then starts the server. That shell catches
+     * SIGTERM, so it waits for the server. In the second row, the launcher's own handler starts the server.
+     */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{ trap exit TERM; sh -c \"$1\"; sh -c \"$SERVER\" & wait; } | cat",
+                "trap 'sh -c \"$SERVER\" & sleep 2; exit' TERM; sh -c \"$1\" & wait"
+            })
+    void aServerThatStartsDuringTheStopIsStopped(String launcher) throws IOException {
+        SupervisedCommand command = launch(
+                "export TOP=$$ SERVER='echo $$ > server; exec sleep 600'; " + launcher,
+                "echo $$ > pid; while kill -0 $TOP; do sleep 0.05; done",
+                Timeline.system());
+
+        command.stop(0);
+
+        helper = ProcessHandle.of(
+                Long.parseLong(Files.readString(folder.resolve("server")).strip()));
+        assertThat(helper.flatMap(server -> ProcessEntry.of(server.pid()))).isEmpty();
+    }
+
+    /** The request lasts until 4 seconds after the server's exit. */
+    @ParameterizedTest
+    @ValueSource(strings = {"exec python3 -c \"$1\"", "python3 -c \"$1\" | cat"})
+    void aChildOfAForkingServerFinishesItsRequest(String launcher) throws IOException {
+        int port = Ports.next();
+        SupervisedCommand command = launch(launcher, FORKING_SERVER.formatted(port), Timeline.system());
+        try (Socket client = new Socket("127.0.0.1", port)) {
+            await().until(() -> Files.exists(folder.resolve("requested")));
+
+            assertThat(command.stop(0)).isEqualTo(143);
+
+            assertThat(folder.resolve("finished")).exists();
+            assertThat(client.getInputStream()).hasContent("done");
+        }
+    }
+
+    /** A load balancer keeps idle connections open. */
+    @Test
+    void aConnectionToTheServerItselfDoesNotDelayItsSignal() throws IOException {
+        int port = Ports.next();
+        String server = FORKING_SERVER
+                .replace("Forking", "Threading")
+                .replace("os.getppid() == server", "True")
+                .formatted(port);
+        Process launcher = new ProcessBuilder("sh", "-c", "python3 -c \"$0\"; exit", server)
+                .directory(folder.toFile())
+                .start();
+        await().until(() -> Files.exists(folder.resolve("pid")));
+        helper = launcher.children().findFirst();
+        try (Socket unused = new Socket("127.0.0.1", port)) {
+            await().until(() -> Files.exists(folder.resolve("requested")));
+
+            assertThat(new Descendants(launcher).listAgain())
+                    .extracting(Remaining::hasRequest)
+                    .containsExactly(false);
+        }
     }
 
     @Test

@@ -4,8 +4,8 @@ import io.github.rollcall.tool.internal.ProcessEntry;
 import io.github.rollcall.tool.internal.ProcessEntry.OnSigterm;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -21,19 +21,17 @@ final class DescendantRule {
     /** A logger has this long to write the last lines of its server, and to exit at the end of its input. */
     private static final Duration TIME_FOR_LOGGERS = Duration.ofSeconds(1);
 
+    /** A child of a forking server has this long to finish its request. */
+    private static final Duration TIME_FOR_REQUESTS = Duration.ofSeconds(30);
+
     /**
      * A descendant that is still running.
      *
      * @param process its present state
      * @param hadHandler whether it caught SIGTERM before the command was signalled
+     * @param hasRequest whether it has a connection that was accepted on a port of one of its ancestors
      */
-    record Remaining(ProcessEntry process, boolean hadHandler) {
-        /** Returns nothing if the listed process has exited, even if another process now has its ID. */
-        static Optional<Remaining> of(ProcessEntry listed, Optional<ProcessEntry> present) {
-            return present.filter(process -> process.start() == listed.start())
-                    .map(process -> new Remaining(process, listed.onSigterm() == OnSigterm.CAUGHT));
-        }
-
+    record Remaining(ProcessEntry process, boolean hadHandler, boolean hasRequest) {
         /** Such a process is already stopping, and a second signal would kill it. */
         private boolean hasDroppedHandler() {
             return hadHandler && process.onSigterm() != OnSigterm.CAUGHT;
@@ -46,30 +44,31 @@ final class DescendantRule {
 
     private DescendantRule() {}
 
-    /**
-     * Returns the descendants that a stop ends. A process is left out if it ignores SIGTERM or has left the command's session.
-     *
-     * @param tool the process ID of the command's parent, which shows that the ID of the command has not been reused
-     */
-    static List<ProcessEntry> descendants(long tool, long command, List<ProcessEntry> all) {
-        List<ProcessEntry> tree = new ArrayList<>();
-        all.stream()
-                .filter(process -> process.pid() == command && process.parent() == tool)
-                .forEach(tree::add);
+    /** Returns true if both entries describe one process. An ID alone can have been reused. */
+    static boolean isSame(ProcessEntry listed, ProcessEntry present) {
+        return listed.pid() == present.pid() && listed.start() == present.start();
+    }
+
+    /** Returns the present state of the known processes that still run, followed by their other descendants, parents first. */
+    static List<ProcessEntry> tree(Collection<ProcessEntry> known, List<ProcessEntry> all) {
+        List<ProcessEntry> tree = new ArrayList<>(all.stream()
+                .filter(process -> known.stream().anyMatch(listed -> isSame(listed, process)))
+                .toList());
         for (int i = 0; i < tree.size(); i++) {
             long parent = tree.get(i).pid();
             all.stream()
-                    .filter(process -> process.parent() == parent && process.pid() != command)
+                    .filter(process -> process.parent() == parent && !tree.contains(process))
                     .forEach(tree::add);
         }
-        return tree.stream()
-                .skip(1)
-                .filter(process -> process.session() == tree.get(0).session())
-                .filter(process -> process.onSigterm() != OnSigterm.IGNORED)
-                .toList();
+        return tree;
     }
 
-    /** Returns true if no remaining process has a handler or children. Such a process may be a logger, so it is signalled last. */
+    /** Returns true if a stop ends this descendant. It is left alone if it ignored SIGTERM or has left the command's session. */
+    static boolean isToBeStopped(ProcessEntry listed, ProcessEntry present, ProcessEntry command) {
+        return present.session() == command.session() && listed.onSigterm() != OnSigterm.IGNORED;
+    }
+
+    /** Returns true if no remaining process has a handler, children or a request. Such a process may be a logger, so it is signalled last. */
     static boolean onlyLastRemain(List<Remaining> remaining) {
         return remaining.stream().allMatch(candidate -> comesLast(candidate, remaining));
     }
@@ -87,6 +86,7 @@ final class DescendantRule {
         return remaining.stream()
                 .filter(candidate -> remaining.stream().noneMatch(candidate::isChildOf))
                 .filter(candidate -> !candidate.hasDroppedHandler())
+                .filter(candidate -> !candidate.hasRequest() || sinceExit.compareTo(TIME_FOR_REQUESTS) >= 0)
                 .filter(candidate -> !comesLast(candidate, remaining) || onlyLastFor.compareTo(TIME_FOR_LOGGERS) >= 0)
                 .map(Remaining::process)
                 .toList();
@@ -94,6 +94,7 @@ final class DescendantRule {
 
     private static boolean comesLast(Remaining candidate, List<Remaining> remaining) {
         return !candidate.hadHandler()
+                && !candidate.hasRequest()
                 && candidate.process().onSigterm() != OnSigterm.CAUGHT
                 && remaining.stream().noneMatch(other -> other.isChildOf(candidate));
     }

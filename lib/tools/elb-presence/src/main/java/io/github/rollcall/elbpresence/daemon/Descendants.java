@@ -5,42 +5,102 @@ import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.ProcessEntry;
+import io.github.rollcall.tool.internal.ProcessEntry.OnSigterm;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The descendants that a command had at one moment, which {@link DescendantRule} stops. This class starts no thread and no process,
- * because the command may have used up their limit. Immutable.
+ * Follows the descendants of a command during its stop, and stops them as {@link DescendantRule} says. This class starts no thread and
+ * no process, because the command may have used up their limit. Thread-safe.
  */
 @NullMarked
 final class Descendants {
-    static final Descendants NONE = new Descendants(List.of());
+    /** A process is missed if its parent starts it and exits between two lists. */
+    static final Duration POLL = Duration.ofMillis(50);
 
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(60);
-    private static final Duration POLL = Duration.ofMillis(50);
+
+    /**
+     * A process as it was first listed.
+     *
+     * @param hadHandler whether it caught SIGTERM before the command was signalled
+     * @param serverPorts the ports on which its ancestors listened
+     */
+    private record Listed(ProcessEntry process, boolean hadHandler, Set<Integer> serverPorts) {}
 
     private final Log log = Log.of("elb-presence");
-    private final List<ProcessEntry> listed;
 
-    private Descendants(List<ProcessEntry> listed) {
-        this.listed = listed;
+    /** The value is empty if the command had exited before the first list, because its descendants then have another parent. */
+    private final Optional<ProcessEntry> command;
+
+    /** These are the running processes by their IDs, including the command. */
+    private Map<Long, Listed> known = Map.of();
+
+    /** Lists the descendants of a command that has not been signalled yet. */
+    Descendants(Process process) {
+        // The parent shows that the ID of the command has not been reused.
+        command = ProcessEntry.of(process.pid())
+                .filter(entry -> process.isAlive()
+                        && entry.parent() == ProcessHandle.current().pid());
+        command.ifPresent(entry -> known = Map.of(entry.pid(), new Listed(entry, false, Set.of())));
+        list(entry -> entry.onSigterm() == OnSigterm.CAUGHT);
     }
 
-    /** Lists the descendants of a running command. After its exit, they have another parent and cannot be found. */
-    static Descendants of(Process command) {
-        try {
-            return new Descendants(
-                    DescendantRule.descendants(ProcessHandle.current().pid(), command.pid(), ProcessEntry.all()));
-        } catch (RollcallException e) {
-            Log.of("elb-presence").warn(e.getMessage() + "; only the command is stopped");
-            return NONE;
+    /** Adds the processes that have started since the last list, and returns all that a stop ends. */
+    List<Remaining> listAgain() {
+        return list(entry -> false);
+    }
+
+    private synchronized List<Remaining> list(Predicate<ProcessEntry> hadHandler) {
+        if (known.isEmpty()) {
+            return List.of();
         }
+        TcpSockets sockets = new TcpSockets();
+        Map<Long, Listed> running = new HashMap<>();
+        List<Remaining> remaining = new ArrayList<>();
+        for (ProcessEntry process : tree()) {
+            Listed listed = Optional.ofNullable(known.get(process.pid()))
+                    .filter(earlier -> DescendantRule.isSame(earlier.process, process))
+                    .orElseGet(() -> new Listed(
+                            process,
+                            hadHandler.test(process),
+                            serverPorts(Objects.requireNonNull(running.get(process.parent())), sockets)));
+            running.put(process.pid(), listed);
+            if (!DescendantRule.isSame(command.orElseThrow(), process)
+                    && DescendantRule.isToBeStopped(listed.process, process, command.orElseThrow())) {
+                remaining.add(new Remaining(
+                        process, listed.hadHandler, sockets.hasConnection(process.pid(), listed.serverPorts)));
+            }
+        }
+        known = running;
+        return remaining;
+    }
+
+    private List<ProcessEntry> tree() {
+        try {
+            return DescendantRule.tree(
+                    known.values().stream().map(Listed::process).toList(), ProcessEntry.all());
+        } catch (RollcallException e) {
+            log.warn(e.getMessage() + "; only the command is stopped");
+            return List.of();
+        }
+    }
+
+    private static Set<Integer> serverPorts(Listed parent, TcpSockets sockets) {
+        Set<Integer> ports = new HashSet<>(parent.serverPorts);
+        ports.addAll(sockets.listeningPorts(parent.process.pid()));
+        return ports;
     }
 
     /** Stops the processes and waits for them. Call this when the command has exited. */
@@ -50,9 +110,8 @@ final class Descendants {
         Set<Long> signalled = new HashSet<>();
         Set<Long> refused = new HashSet<>();
         while (true) {
-            List<Remaining> remaining = listed.stream()
-                    .filter(process -> !refused.contains(process.pid()))
-                    .flatMap(process -> remaining(process).stream())
+            List<Remaining> remaining = listAgain().stream()
+                    .filter(each -> !refused.contains(each.process().pid()))
                     .toList();
             if (remaining.isEmpty()) {
                 return;
@@ -73,9 +132,11 @@ final class Descendants {
         }
     }
 
-    /** Sends SIGKILL to the processes. */
-    void kill() {
-        listed.forEach(process -> handle(process).ifPresent(ProcessHandle::destroyForcibly));
+    /** Lists the processes, runs the action that kills the command, and sends SIGKILL to the processes. */
+    void kill(Runnable killCommand) {
+        List<Remaining> remaining = listAgain();
+        killCommand.run();
+        remaining.forEach(each -> handle(each.process()).ifPresent(ProcessHandle::destroyForcibly));
     }
 
     /** Returns false if the process has exited, or if this user may not signal it. */
@@ -84,7 +145,7 @@ final class Descendants {
             log.info("sent SIGTERM to a process of the command", "pid", process.pid(), "name", process.name());
             return true;
         }
-        if (remaining(process).isPresent()) {
+        if (isRunning(process)) {
             log.warn(
                     "not permitted to signal a process of the command, so it keeps running",
                     "pid",
@@ -97,11 +158,13 @@ final class Descendants {
 
     /** A handle signals only the process that had the ID when the handle was created, so the comparison follows its creation. */
     private static Optional<ProcessHandle> handle(ProcessEntry process) {
-        return ProcessHandle.of(process.pid()).filter(any -> remaining(process).isPresent());
+        return ProcessHandle.of(process.pid()).filter(any -> isRunning(process));
     }
 
-    private static Optional<Remaining> remaining(ProcessEntry process) {
-        return Remaining.of(process, ProcessEntry.of(process.pid()));
+    private static boolean isRunning(ProcessEntry process) {
+        return ProcessEntry.of(process.pid())
+                .filter(present -> DescendantRule.isSame(process, present))
+                .isPresent();
     }
 
     private void warnAbout(List<Remaining> remaining) {

@@ -7,6 +7,7 @@ import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
@@ -29,8 +30,8 @@ final class SupervisedCommand {
     private final Shutdown shutdown;
     private final Timeline timeline;
 
-    /** These are the processes that the command had just before {@link #stop} signalled it. */
-    private Descendants stopping = Descendants.NONE;
+    /** The value is present once a stop or a second signal has listed the command's processes. */
+    private Optional<Descendants> descendants = Optional.empty();
 
     /** Starts the command and forwards to it the signals that are no reason to leave. */
     SupervisedCommand(List<String> command, Shutdown shutdown, Timeline timeline, Runnable exited) {
@@ -67,31 +68,33 @@ final class SupervisedCommand {
         }
         // SIGHUP would only make a server reload its configuration.
         String signal = shutdown.signal().filter(name -> !name.equals("HUP")).orElse("TERM");
-        Descendants descendants = listForStop();
+        Descendants stopping = descendants();
         if (!child.signal(signal)) {
-            child.endsWithin(TIME_TO_EXIT);
+            awaitExit(stopping, TIME_TO_EXIT);
             child.signal("TERM");
         }
+        awaitExit(stopping, Timeline.FOREVER);
         int code = ended.join();
-        descendants.stop(timeline);
+        stopping.stop(timeline);
         boolean isClean = code == ExitCode.OK || code == Shutdown.codeOf(signal);
         return isClean && departureCode != ExitCode.OK ? departureCode : code;
     }
 
-    private synchronized Descendants listForStop() {
-        stopping = currentDescendants();
-        return stopping;
+    /** The command can start further processes until it exits. */
+    private void awaitExit(Descendants stopping, Duration limit) {
+        long polls = limit.dividedBy(Descendants.POLL);
+        while (polls-- > 0 && !Thread.currentThread().isInterrupted() && !child.endsWithin(Descendants.POLL)) {
+            stopping.listAgain();
+        }
+    }
+
+    private synchronized Descendants descendants() {
+        descendants = descendants.or(() -> Optional.of(new Descendants(child.process())));
+        return descendants.orElseThrow();
     }
 
     /** The lock keeps {@link #stop} from returning when the command is dead but its descendants have not been killed yet. */
     private synchronized void kill() {
-        Descendants current = currentDescendants();
-        child.kill();
-        current.kill();
-        stopping.kill();
-    }
-
-    private Descendants currentDescendants() {
-        return isRunning() ? Descendants.of(child.process()) : Descendants.NONE;
+        descendants().kill(child::kill);
     }
 }
