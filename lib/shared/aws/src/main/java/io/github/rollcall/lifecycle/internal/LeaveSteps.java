@@ -221,8 +221,12 @@ final class LeaveSteps {
 
     /** Returns false if the linger was interrupted. */
     private boolean linger(Period wanted) {
-        Duration linger = limits.policy().linger();
-        if (!linger.isZero() && limits.isServing() && exits.stream().anyMatch(RouteExit::needsLinger)) {
+        Duration linger = exits.stream()
+                .filter(RouteExit::needsLinger)
+                .map(RouteExit::linger)
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
+        if (!linger.isZero() && limits.isServing()) {
             log.info("lingering", "for", linger);
             wanted.await(() -> !limits.isServing(), linger);
         }

@@ -77,6 +77,11 @@ public interface Route {
         return false;
     }
 
+    /** Returns how long this route sends new requests after a departure. The tool lingers for at least that time. */
+    default Duration linger() {
+        return Duration.ZERO;
+    }
+
     /** Receives the outcome on the route's thread, whenever an attempt to leave has ended. */
     default void ended(LeaveOutcome outcome, Period period, Trigger trigger) {}
 

@@ -7,6 +7,8 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
 import io.github.rollcall.tool.internal.Retry;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -238,6 +240,11 @@ final class RouteExit {
     /** A linger would prolong an outage, as the wait for the drain would. */
     boolean needsLinger() {
         return hadTraffic() && state.outcome() != LeaveOutcome.StillDraining.TARGET_EMPTY;
+    }
+
+    /** Returns the longer of the policy's linger and the route's own. */
+    Duration linger() {
+        return Collections.max(List.of(limits.policy().linger(), route.linger()));
     }
 
     void logAbandoned() {
