@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
         customSynopsis = "lbmanager [COMMAND] [OPTIONS]",
         description = {
             "%nThe key /lbManager/TYPE/REGION/NAME/CLASS/MEMBER registers MEMBER with a load balancer. Deleting the"
-                    + " key deregisters it. As soon as a load balancer has one key, every member without a key is deregistered.",
+                    + " key deregisters it. The members that a load balancer had before its first key stay, and members that are added later need a key.",
             "The default command is run. 'lbmanager COMMAND --help' shows the options of a command. With --check, run and"
                     + " announce only test their set-up and permissions."
         },
@@ -45,7 +45,7 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
             "77:access was denied by AWS or etcd",
             "78:a load balancer is missing or full, or the configuration is invalid"
         },
-        footer = {"  lbmanager --ha --policy owned --check", "  lbmanager --ha --policy owned", "  lbmanager plan"})
+        footer = {"  lbmanager --ha --check", "  lbmanager --ha", "  lbmanager plan"})
 class LbManager extends Tool {
     public static void main(String... args) {
         AwsClients.prepare(ElasticLoadBalancingClient::builder);
@@ -67,7 +67,7 @@ class LbManager extends Tool {
                 "70:internal error",
                 "77, 78:access denied; invalid configuration; with --once or --dry-run, a missing or full load balancer"
             },
-            footer = "  lbmanager run --ha --min-members 1 --switch-timeout 10m")
+            footer = "  lbmanager run --ha --min-members 1")
     static class Run extends Subcommand {
         @Mixin
         private ManagerOptions.Running how;
@@ -227,7 +227,7 @@ class LbManager extends Tool {
 
     @Command(
             name = "purge",
-            header = "Deletes all keys, so that every member of every managed load balancer is deregistered.",
+            header = "Deletes all keys, so that their members are deregistered.",
             description = "%nWarning: lbmanager then empties these load balancers and deletes these DNS records,"
                     + " immediately if it is running and otherwise at its next start. Only its --policy, --min-members"
                     + " and --max-removals can keep members. If typed at a prompt, purge asks for confirmation.",

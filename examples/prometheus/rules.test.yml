@@ -87,7 +87,7 @@ tests:
           - exp_labels: {severity: ticket, instance: m1}
             exp_annotations:
               summary: "2 keys below lbmanager's --config-path are ignored"
-              runbook: "lbmanager's log names each key and the expected form. The first valid key of a load balancer deregisters all members without a key. Follow docs/lbmanager-runbook.md#correcting-keys"
+              runbook: "lbmanager's log names each key and the expected form. A corrected key can replace other members. Follow docs/lbmanager-runbook.md#correcting-keys"
       - {eval_time: 4m, alertname: RollcallEtcdSilent, exp_alerts: []}
       - eval_time: 6m
         alertname: RollcallEtcdSilent

@@ -78,7 +78,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} keys below lbmanager's --config-path are ignored"
-          runbook: "lbmanager's log names each key and the expected form. The first valid key of a load balancer deregisters all members without a key. Follow docs/lbmanager-runbook.md#correcting-keys"
+          runbook: "lbmanager's log names each key and the expected form. A corrected key can replace other members. Follow docs/lbmanager-runbook.md#correcting-keys"
       - alert: RollcallEtcdSilent
         # Three times --resync.
         expr: time() - rollcall_etcd_last_seen_timestamp_seconds > 180

@@ -39,7 +39,7 @@ class FullClassicLoadBalancerTest extends LbManagerFixture {
         }
         elb.with(instances(0, 1_000).toArray(String[]::new));
         put(WEB, instances(count, 1_000 + count));
-        return lbmanager("--once").args(options).run();
+        return lbmanager("--once", "--policy=sync").args(options).run();
     }
 
     @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code purge}, the help, and what users of the original lbManager meet. */
 class KeyPurgeTest extends LbManagerFixture {
-    private static final String CONSEQUENCE = "would deregister every member of elb/us-east-1/web: i-1 i-2";
+    private static final String CONSEQUENCE = "would deregister the members of elb/us-east-1/web: i-1 i-2";
 
     @Test
     void aDryRunNamesTheMembers() {

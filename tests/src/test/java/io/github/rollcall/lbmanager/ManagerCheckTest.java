@@ -118,7 +118,7 @@ class ManagerCheckTest {
                 .with("LOAD_BALANCER", "web")
                 .with("TARGET_GROUP", "api")
                 .with("ZONE_ID", "Z1");
-        InProcess daemon = check("--ha", "--switch-timeout", "10m");
+        InProcess daemon = check("--ha");
         InProcess announce = check("announce", API + "/multiple", "--wait");
         // The stand-in's classic load balancer has no listener, which fails the check of announce.
         CheckProof proof =
@@ -186,7 +186,7 @@ class ManagerCheckTest {
         put(API + "/multiple/i-1", API + "/multiple/10.0.0.9", "elb/us-east-1/wbe/multiple/i-1", WEB + "/both/i-1");
         put("route53/us-east-1/Z1/www.example.org/multiple/10.0.0.1", "/lbmanager/" + WEB + "/multiple/i-2");
 
-        CheckReport report = CheckReport.of(check().run());
+        CheckReport report = CheckReport.of(check("--policy", "sync").run());
 
         assertThat(report.exit()).isEqualTo(78);
         assertThat(report.with("failed"))
@@ -199,10 +199,7 @@ class ManagerCheckTest {
         assertThat(report.row(API + " members").detail())
                 .isEqualTo("lbmanager would deregister i-2:8080 (in service), i-3:8080 (out of service)");
         assertThat(report.row("similar paths").detail()).contains("below /lbmanager are ignored");
-        assertThat(CheckReport.of(check("--policy", "owned").run())
-                        .row(API + " members")
-                        .result())
-                .isEqualTo("ok");
+        assertThat(CheckReport.of(check().run()).row(API + " members").result()).isEqualTo("ok");
     }
 
     @Test
@@ -243,9 +240,7 @@ class ManagerCheckTest {
                         .run());
 
         assertThat(report.with("failed")).extracting(CheckReport.Row::check).containsExactly(API + " drain");
-        assertThat(report.with("warning"))
-                .extracting(CheckReport.Row::check)
-                .containsExactly("lbmanager", API + " other members");
+        assertThat(report.with("warning")).extracting(CheckReport.Row::check).containsExactly("lbmanager");
         assertThat(report.with("not checked"))
                 .extracting(CheckReport.Row::check)
                 .containsExactly(API + " register");
@@ -255,7 +250,8 @@ class ManagerCheckTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', multiple, warning, 'i-1:8080 i-2:8080 (in service)'",
+        "'', multiple, ok, no deregistration",
+        "'', single, warning, 'i-1:8080 i-2:8080 (in service)'",
         "multiple/i-1 multiple/i-2, multiple, ok, no deregistration",
         "multiple/i-1 multiple/i-2, single, warning, class multiple",
         "single/i-1, single, warning, 'deregister i-1:8080 (in service),'",
@@ -305,13 +301,15 @@ class ManagerCheckTest {
     }
 
     @Test
-    void membersThatHaveLostTheirKeysStayIfTheyGetNewKeys() {
-        String remedy = CheckReport.of(check("announce", API + "/multiple").run())
+    void membersWithoutKeysStayBesideAFirstKeyOfTheClassMultiple() {
+        String remedy = CheckReport.of(check("announce", API + "/single").run())
                 .row(API + " other members")
                 .remedy();
 
-        assertThat(remedy).isEqualTo(KEEP_MEMBERS);
-        correctKeys(API + "/multiple/none", "i-1", "i-2", ID);
+        assertThat(remedy).contains("use the class multiple");
+        put(API + "/multiple/" + ID);
+        assertThat(lbmanager("--once").run().exit()).isZero();
+        assertThat(api.registered()).extracting(Member::id).containsExactlyInAnyOrder("i-1", "i-2", ID);
     }
 
     /** Follows the runbook while lbmanager is stopped, and asserts that its next run deregisters no member. */

@@ -82,11 +82,10 @@ class CommandLineTest {
             lbmanager announce                                  | missing KEY
             lbmanager announce elb/us-east-1/web                | KEY is 'elb/us-east-1/web': expected elb/REGION/NAME/CLASS
             lbmanager announce elb/us-east-1/web/both/i-1       | 'both' is not a class: expected single or multiple
-            lbmanager --policy mirror                           | --policy: expected sync, upsert-only or owned
+            lbmanager --policy mirror                           | --policy: expected keep-existing, sync, upsert-only or owned
             lbmanager --max-removals some                       | --max-removals is 'some': expected N or P%
             lbmanager --config-path lbManager                   | --config-path is 'lbManager': expected one such as /lbManager
             lbmanager --resync 0                                | --resync is 0: expected a positive duration
-            lbmanager --switch-timeout 0s                       | --switch-timeout is 0: expected a positive duration
             lbmanager --ttl 1s                                  | --ttl is 1s: expected at least 2s
             lbmanager --concurrency 0                           | --concurrency is 0: expected at least 1
             lbmanager --aws-rate 0                              | --aws-rate is 0.0: expected a number greater than 0

@@ -99,7 +99,7 @@ class LbManagerFaultsTest extends LbManagerScene {
         etcd.loseData();
         etcd.startAgain();
 
-        String warning = "has no keys since etcd was replaced or restored; its next key deregisters the other members";
+        String warning = "has no keys since etcd was replaced or restored; to write its keys again, follow";
         run.says(warning);
         await().untilAsserted(() -> {
             Run status = lbmanager("status", "--from", "http://" + http).run();

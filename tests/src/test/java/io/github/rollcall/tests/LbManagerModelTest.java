@@ -296,6 +296,8 @@ class LbManagerModelTest {
                 .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                 .args("--endpoint-url", aws.url().toString())
                 .args("--resync", "2s", "--aws-retries", "0", "--aws-timeout", "2s", "--aws-rate", "1000")
+                // moto has no health checks. ReplacementCampaignTest has the model of the defaults.
+                .args("--policy", "sync", "--switch-timeout", "0")
                 .start();
     }
 

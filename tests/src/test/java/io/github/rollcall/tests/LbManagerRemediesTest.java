@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,22 +104,15 @@ class LbManagerRemediesTest extends LbManagerScene {
                         .map(id -> Instance.builder().instanceId(id).build())
                         .toList()));
         String firstKey = elb(added, "multiple", existing[0]);
-        String remedy = CheckReport.of(
-                        lbmanager("announce", firstKey, "--check", "--json").run())
-                .row("elb/us-east-1/" + added + " other members")
-                .remedy();
-        String heading = heading(remedy, "^to keep such members, follow docs/lbmanager-runbook\\.md#([\\w-]+)$");
+        assertThat(CheckReport.of(lbmanager("announce", firstKey, "--check", "--json")
+                                .run())
+                        .row("elb/us-east-1/" + added + " other members")
+                        .result())
+                .isEqualTo("ok");
 
-        systemctl(follow(heading, "\n1. ").next("systemctl"));
         etcd.put(firstKey, "");
-        assertThat(CheckReport.of(lbmanager("--check", "--json").run()).with("warning"))
-                .filteredOn(row -> row.detail().contains("would deregister " + existing[1]))
-                .extracting(CheckReport.Row::remedy)
-                .containsExactly(remedy);
-        etcd.put(elb(added, "multiple", existing[1]), "");
-        Runbook resume = follow(heading, "\n4. ");
-        assertThat(withSettings(resume.next("systemd-run")).out()).isEmpty();
-        systemctl(resume.next("systemctl"));
+        Awaitility.await().until(() -> !etcd.all("/rollcall/lbmanager/lbManager/existing/")
+                .isEmpty());
 
         delete(key(retired));
         awaitMembers(healthy);

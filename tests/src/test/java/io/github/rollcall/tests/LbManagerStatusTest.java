@@ -100,7 +100,12 @@ class LbManagerStatusTest extends LbManagerScene {
         assertThat(changes.exit()).isEqualTo(2);
         assertThat(JsonParser.parseString(changes.out()))
                 .isEqualTo(JsonParser.parseString(
-                        "[{loadBalancer: 'elb/us-east-1/%s', register: ['%s'], deregister: ['%s'], heldBack: []}]"
+                        "[{loadBalancer: 'elb/us-east-1/%s', register: ['%s'], deregister: [], existing: ['%s'], heldBack: []}]"
+                                .formatted(web, ids[1], ids[0])));
+        assertThat(objects(lbmanager("plan", "--json", "--policy=sync").run()))
+                .singleElement()
+                .isEqualTo(JsonParser.parseString(
+                        "{loadBalancer: 'elb/us-east-1/%s', register: ['%s'], deregister: ['%s'], heldBack: []}"
                                 .formatted(web, ids[1], ids[0])));
 
         etcd.put("/lbManager/elb/us-east-1/zz-missing/multiple/" + ids[1], "");

@@ -332,7 +332,7 @@ class LbManagerTest extends LbManagerScene {
                 r -> r.loadBalancerName(foreign).instances(i -> i.instanceId(ids[0])));
         put("multiple", ids[0]);
         moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(ids[1])));
-        Run run = manager("--resync", "1s");
+        Run run = manager("--resync", "1s", "--policy=sync");
         awaitMembers(ids[0]);
 
         delete(elb(web, "multiple", ids[0]));
@@ -491,12 +491,12 @@ class LbManagerTest extends LbManagerScene {
         put("multiple", ids[0]);
         moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(ids[1])));
 
-        Run plan = lbmanager("plan").run();
+        Run plan = lbmanager("plan", "--policy=sync").run();
         assertThat(plan.exit()).as("%s", plan).isEqualTo(2);
         assertThat(plan.out())
                 .isEqualTo("elb/us-east-1/%1$s: register %2$s\nelb/us-east-1/%1$s: deregister %3$s\n"
                         .formatted(web, ids[0], ids[1]));
-        Run dryRun = lbmanager("--dry-run").run();
+        Run dryRun = lbmanager("--dry-run", "--policy=sync").run();
         assertThat(dryRun.exit()).isZero();
         assertThat(dryRun.out()).isEqualTo(plan.out());
         assertThat(registrations() + deregistrations()).isZero();
@@ -504,7 +504,7 @@ class LbManagerTest extends LbManagerScene {
         assertThat(lbmanager("--dry-run").run().exit()).isEqualTo(65);
         delete(PATH + "nonsense");
 
-        assertThat(lbmanager("--once").run().exit()).isZero();
+        assertThat(lbmanager("--once", "--policy=sync").run().exit()).isZero();
         Run again = lbmanager("plan").run();
         assertThat(again.exit()).as("%s", again).isZero();
         assertThat(again.out()).isEmpty();

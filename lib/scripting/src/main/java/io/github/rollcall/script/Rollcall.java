@@ -361,8 +361,7 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Writes one of lbmanager's keys, without a lease. A malformed key is refused. As soon as a load balancer has one key, lbmanager
-     * deregisters its members that have no key.
+     * Writes one of lbmanager's keys, without a lease. A malformed key is refused.
      */
     public void putKey(String key) {
         keyStore().put(key);

@@ -66,7 +66,7 @@ class UnitSettingsBootTest extends BootScene {
                         "--drain-timeout|3m|--leave-on|none|--elb|a|--|serve",
                         "--deregister-only|--drain-timeout|3m|--elb|a");
         assertThat(calls("current", MANAGER, settings + "ROLLCALL_OPTIONS=--config-path '/a b' *", ""))
-                .containsExactly("--ha|--http|[::]:9|--switch-timeout|10m|--config-path|/a b|*");
+                .containsExactly("--ha|--http|[::]:9|--config-path|/a b|*");
         assertThat(calls("current", WATCH, settings, "")).containsExactly("--watch|--leave-on|none|--http|[::]:9");
     }
 

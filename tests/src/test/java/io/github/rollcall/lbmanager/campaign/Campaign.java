@@ -9,6 +9,7 @@ import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.Member;
@@ -117,7 +118,8 @@ final class Campaign implements AutoCloseable {
     }
 
     private Replica newReplica() {
-        return new Replica(time, etcd, aws, policy, defect, this::checkRules);
+        ChangeRules rules = new ChangeRules(policy, 0, "100%", Duration.ofMinutes(10), false);
+        return new Replica(time, etcd, aws, rules, defect, this::checkRules);
     }
 
     /** Runs after every change in AWS and of a record in etcd. Nothing else can break a rule. */
@@ -139,10 +141,10 @@ final class Campaign implements AutoCloseable {
                 }
             }
             lastSeen.put(subject.id(), now);
-            Set<Member> record = etcd.managed.get(subject.id());
+            ManagedRecord record = etcd.managed.get(subject.id());
             boolean isRemovable = record == null
                     ? now.isEmpty()
-                    : policy == ChangeRules.Policy.SYNC || ids(record).containsAll(now);
+                    : policy == ChangeRules.Policy.SYNC || ids(record.owned()).containsAll(now);
             if (!isRemovable) {
                 violations.add(subject.id() + " has a member that no record in etcd covers, so it would stay for good");
             }

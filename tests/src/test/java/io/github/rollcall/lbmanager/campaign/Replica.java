@@ -14,11 +14,11 @@ import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.keys.VanishedKeys;
 import io.github.rollcall.lbmanager.reconcile.LoadBalancerReconciler;
+import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.lbmanager.reconcile.ManagerRecords;
 import io.github.rollcall.lbmanager.reconcile.Planner;
 import io.github.rollcall.lbmanager.reconcile.ReconcileLoop;
 import io.github.rollcall.lbmanager.replica.Activation;
-import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.internal.DnsChangeLog;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.ExitCode;
@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -72,7 +71,7 @@ final class Replica implements ReconcileQueue.Scheduler {
             Simulation time,
             SimulatedEtcd etcd,
             StrictAws aws,
-            ChangeRules.Policy policy,
+            ChangeRules rules,
             Defect defect,
             Consumer<LoadBalancerId> checkRules) {
         this.time = time;
@@ -84,9 +83,16 @@ final class Replica implements ReconcileQueue.Scheduler {
         Function<LoadBalancerId, LoadBalancerApi> apis =
                 id -> RemoteApi.of(real.of(id), this::latency, this::requireLeader);
         ChangeHistory history = new ChangeHistory();
-        Planner planner = new Planner(new ChangeRules(policy, 0, "100%", null, false), Optional.empty());
+        Planner planner = new Planner(rules, Optional.empty());
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
-                keys, vanished::awaitedIn, planner, () -> null, new Records(), apis, history, time::nanoTime);
+                keys,
+                vanished::awaitedIn,
+                planner,
+                () -> etcd.isRestored ? "etcd was restored" : null,
+                new Records(),
+                apis,
+                history,
+                time::nanoTime);
         InstantSource clock = defect == Defect.TRUSTS_LAGGING_READS
                 ? () -> host.instant().plus(Duration.ofMinutes(++clockReadings))
                 : host;
@@ -124,6 +130,10 @@ final class Replica implements ReconcileQueue.Scheduler {
         reachableAt = time.elapsed().plus(length);
         watchesAt = reachableAt.plusMillis(time.random().nextInt(20_000));
         gap = defect == Defect.IGNORES_GAPS ? WatchGap.NONE : new WatchGap(watchesAt.minus(time.elapsed()), false);
+    }
+
+    void etcdReset() {
+        activation.etcdReset();
     }
 
     /** Delays the events of the watch. Other requests still work. */
@@ -254,8 +264,8 @@ final class Replica implements ReconcileQueue.Scheduler {
         }
 
         @Override
-        public void saveOwned(LoadBalancerId balancer, Set<Member> members) {
-            writeRecord(balancer, () -> etcd.managed.put(balancer, Set.copyOf(members)));
+        public void save(LoadBalancerId balancer, ManagedRecord record) {
+            writeRecord(balancer, () -> etcd.managed.put(balancer, record));
         }
 
         @Override
@@ -281,6 +291,11 @@ final class Replica implements ReconcileQueue.Scheduler {
             return request(() -> etcd.below(prefix).entrySet().stream()
                     .collect(Collectors.toMap(
                             Map.Entry::getKey, entry -> entry.getValue().revision())));
+        }
+
+        @Override
+        public Map<String, Long> readPermanentKeysAt(String prefix, long revision) {
+            return request(() -> etcd.hasLeases ? Map.of() : etcd.below(prefix, (int) revision));
         }
 
         @Override

@@ -3,14 +3,13 @@ package io.github.rollcall.lbmanager.campaign;
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** The content of etcd in a campaign: the keys, their history, lbmanager's records and the leader's lease. */
@@ -27,7 +26,13 @@ final class SimulatedEtcd {
     final NavigableMap<String, Entry> keys = new TreeMap<>();
 
     final List<Event> history = new ArrayList<>();
-    final Map<LoadBalancerId, Set<Member>> managed = new TreeMap<>();
+    final Map<LoadBalancerId, ManagedRecord> managed = new TreeMap<>();
+
+    /** Whether the keys are written by announcers, under a lease. */
+    boolean hasLeases = true;
+
+    /** Whether etcd was restored, and nobody has accepted that yet. */
+    boolean isRestored;
 
     private final Simulation time;
     private Replica leader;
@@ -47,6 +52,16 @@ final class SimulatedEtcd {
         if (keys.remove(key) != null) {
             history.add(new Event(key, PrefixWatcher.DELETED));
         }
+    }
+
+    /** Nothing can read or watch between these changes. The written keys share the revision of the first one. */
+    void transaction(List<String> written, List<String> deleted) {
+        long revision = history.size() + 1L;
+        for (String key : written) {
+            keys.put(key, new Entry(revision, time.elapsed()));
+            history.add(new Event(key, revision));
+        }
+        deleted.forEach(this::delete);
     }
 
     Map<String, Entry> below(String prefix) {

@@ -316,7 +316,8 @@ class DnsReconcilerTest {
 
         reconcile();
 
-        assertThat(store.managed()).isEqualTo(Map.of(NAME, Set.of(new Member("10.0.0.2", null))));
+        assertThat(store.managed())
+                .isEqualTo(Map.of(NAME, ManagedRecord.EMPTY.withOwned(Set.of(new Member("10.0.0.2", null)))));
     }
 
     @Test

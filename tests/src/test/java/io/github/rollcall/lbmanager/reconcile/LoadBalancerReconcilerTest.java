@@ -801,7 +801,8 @@ class LoadBalancerReconcilerTest {
         policy = ChangeRules.Policy.OWNED;
         aws.members.add(new Member("i-1", null));
         put("multiple", "i-1", "i-2");
-        aws.before = () -> assertThat(store.managed()).isEqualTo(Map.of(web, Set.of(new Member("i-2", null))));
+        aws.before = () -> assertThat(store.managed())
+                .isEqualTo(Map.of(web, ManagedRecord.EMPTY.withOwned(Set.of(new Member("i-2", null)))));
 
         reconcile();
         delete("i-1", "i-2");
@@ -955,7 +956,8 @@ class LoadBalancerReconcilerTest {
         next.resume(store.managed());
         time.runAll();
 
-        assertThat(store.managed()).isEqualTo(Map.of(web, Set.of(new Member("i-2", null))));
+        assertThat(store.managed())
+                .isEqualTo(Map.of(web, ManagedRecord.EMPTY.withOwned(Set.of(new Member("i-2", null)))));
     }
 
     // --- ports and quotas

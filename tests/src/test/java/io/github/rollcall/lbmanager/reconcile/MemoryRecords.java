@@ -2,7 +2,6 @@ package io.github.rollcall.lbmanager.reconcile;
 
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
-import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.internal.DnsChangeLog;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -11,7 +10,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Holds lbmanager's keys and records in place of etcd. {@code ManagerStateStoreTest} tests the real store. */
@@ -25,7 +23,7 @@ final class MemoryRecords implements ManagerRecords {
     /** The number of following writes that are applied but time out. */
     int lostResponses;
 
-    private final Map<LoadBalancerId, Set<Member>> managed = new HashMap<>();
+    private final Map<LoadBalancerId, ManagedRecord> managed = new HashMap<>();
     private long revision;
 
     /** Writes a key, and returns its revision. */
@@ -34,7 +32,7 @@ final class MemoryRecords implements ManagerRecords {
         return revision;
     }
 
-    Map<LoadBalancerId, Set<Member>> managed() {
+    Map<LoadBalancerId, ManagedRecord> managed() {
         return Map.copyOf(managed);
     }
 
@@ -44,8 +42,8 @@ final class MemoryRecords implements ManagerRecords {
     }
 
     @Override
-    public void saveOwned(LoadBalancerId balancer, Set<Member> members) {
-        managed.put(balancer, Set.copyOf(members));
+    public void save(LoadBalancerId balancer, ManagedRecord record) {
+        managed.put(balancer, record);
         respond();
     }
 
@@ -60,6 +58,12 @@ final class MemoryRecords implements ManagerRecords {
         Map<String, Long> found = new TreeMap<>(keys);
         found.keySet().removeIf(key -> !key.startsWith(prefix));
         return found;
+    }
+
+    /** These keys all have a lease. {@code ExistingMembersTest} has keys without one. */
+    @Override
+    public Map<String, Long> readPermanentKeysAt(String prefix, long revision) {
+        return Map.of();
     }
 
     @Override

@@ -93,7 +93,7 @@ class ReconcileLoopTest {
     private void lead() {
         aws.members.add(new Member("i-1", null));
         key(1);
-        loop.resume(Map.of(web, Set.of()));
+        loop.resume(Map.of(web, ManagedRecord.EMPTY));
         time.runAll();
     }
 
@@ -268,7 +268,7 @@ class ReconcileLoopTest {
         meanwhile = () -> {
             meanwhile = () -> {};
             missing = true;
-            loop.resume(Map.of(web, Set.of()));
+            loop.resume(Map.of(web, ManagedRecord.EMPTY));
         };
         loop.resync();
         time.runOne();

@@ -7,6 +7,7 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
+import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.loadbalancer.Member;
 import java.util.List;
 import java.util.Map;
@@ -44,9 +45,11 @@ class ManagerStateStoreTest {
         ManagerStateStore store = store("/records");
         Set<Member> owned = Set.of(new Member("i-1", null), new Member("i-2", null));
 
-        store.saveOwned(WEB, owned);
+        ManagedRecord record =
+                new ManagedRecord(owned, Set.of(new Member("i-7", null)), Set.of(new Member("i-8", null)));
+        store.save(WEB, record);
         assertThat(store.isManaged(WEB)).isTrue();
-        assertThat(store.managed()).isEqualTo(Map.of(WEB, owned));
+        assertThat(store.managed()).isEqualTo(Map.of(WEB, record));
 
         store.removeManaged(WEB);
         assertThat(store.isManaged(WEB)).isFalse();

@@ -20,7 +20,7 @@ class StatusTableTest {
     void aLoadBalancerThatWasNotReadIsNotCalledEmpty() {
         StatusTable table = table(new Observation.Unread());
 
-        String note = "no keys; its next key deregisters the other members";
+        String note = "no keys; its members are not managed";
         assertThat(table.text()).contains(note).doesNotContain("empty");
         assertThat(table.json()).contains("\"problem\": \"" + note + "\"");
     }

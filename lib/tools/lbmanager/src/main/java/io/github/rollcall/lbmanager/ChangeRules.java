@@ -9,7 +9,7 @@ import java.util.Set;
  * not for a program to say.
  *
  * @param maxRemovals how many may go at once, such as {@code 3} or {@code 20%}
- * @param switchTimeout when a new member of class {@code single} is reported late; null: the old one does not wait
+ * @param switchTimeout when a new member is reported late; null: the members that it replaces do not wait
  */
 public record ChangeRules(
         Policy policy, int minMembers, String maxRemovals, Duration switchTimeout, boolean acceptReset) {
@@ -20,10 +20,12 @@ public record ChangeRules(
         /** None. */
         UPSERT_ONLY,
         /** Those that lbmanager itself has added. */
-        OWNED;
+        OWNED,
+        /** All that are not to be there, except those that were registered before the first key and have not had a key. */
+        KEEP_EXISTING;
 
         boolean mayRemove(Member member, Set<Member> owned) {
-            return this == SYNC || this == OWNED && owned.contains(member);
+            return this == SYNC || this == KEEP_EXISTING || this == OWNED && owned.contains(member);
         }
     }
 

@@ -95,8 +95,9 @@ public final class KeyPurge {
         new PrefixWatcher(etcd, configPath + "/", Duration.ofMinutes(1), desired::apply, reason -> {}).readOnce();
         return desired.balancers().stream()
                 .sorted()
-                .map(id -> "lbmanager would deregister every member of " + id + ": "
-                        + MemberNames.of(desired.members(id).members()) + ", and any member without a key")
+                .map(id -> "lbmanager would deregister the members of " + id + ": "
+                        + MemberNames.of(desired.members(id).members())
+                        + ", and any member that was added without a key")
                 .toList();
     }
 }

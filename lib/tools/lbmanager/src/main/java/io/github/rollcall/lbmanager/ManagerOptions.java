@@ -136,10 +136,11 @@ public final class ManagerOptions {
 
         @Option(
                 names = "--policy",
-                paramLabel = "sync|upsert-only|owned",
-                description = "Which members without a key are deregistered: all, none, or only those that lbmanager"
-                        + " registered (default: ${DEFAULT-VALUE}).")
-        private String policy = "sync";
+                paramLabel = "POLICY",
+                description =
+                        "Which members without a key are deregistered: keep-existing (all but those from before the first key),"
+                                + " sync (all), upsert-only (none) or owned (those that lbmanager registered). The default is ${DEFAULT-VALUE}.")
+        private String policy = "keep-existing";
 
         @Option(
                 names = "--min-members",
@@ -179,7 +180,9 @@ public final class ManagerOptions {
         }
 
         private ChangeRules rules(Duration switchTimeout) {
-            check(policy.matches("sync|upsert-only|owned"), "--policy: expected sync, upsert-only or owned");
+            check(
+                    policy.matches("keep-existing|sync|upsert-only|owned"),
+                    "--policy: expected keep-existing, sync, upsert-only or owned");
             check(minMembers >= 0, "--min-members is " + minMembers + ": expected 0 or more");
             String form = "--max-removals is '" + maxRemovals + "': expected N or P%, such as 3 or 20%";
             check(maxRemovals.matches("\\d{1,6}|(\\d\\d?|100)%"), form);
@@ -260,9 +263,11 @@ public final class ManagerOptions {
         @Option(
                 names = "--switch-timeout",
                 paramLabel = "DURATION",
-                description = "In class single, keep the old member until the new one is in service, and report a"
-                        + " longer wait than this (default: do not wait).")
-        private Duration switchTimeout;
+                defaultValue = "10m",
+                description =
+                        "Keep replaced members until a new member is in service, and report a longer wait than this."
+                                + " 0 removes them immediately (default: ${DEFAULT-VALUE}).")
+        private Duration switchTimeout = Duration.ofMinutes(10);
 
         /** Where to note etcd's revision: the folder that systemd gives a service; or null. */
         Path stateFolder() {
@@ -291,8 +296,7 @@ public final class ManagerOptions {
 
         /** Which changes may be made, and how. */
         public ChangeRules rules() {
-            check(!Duration.ZERO.equals(switchTimeout), "--switch-timeout is 0: expected a positive duration");
-            return changes.rules(switchTimeout);
+            return changes.rules(switchTimeout.isZero() ? null : switchTimeout);
         }
     }
 }

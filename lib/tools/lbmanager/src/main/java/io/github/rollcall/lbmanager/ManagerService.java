@@ -10,6 +10,7 @@ import io.github.rollcall.lbmanager.keys.SimilarPathWarner;
 import io.github.rollcall.lbmanager.keys.VanishedKeys;
 import io.github.rollcall.lbmanager.reconcile.LoadBalancerReconciler;
 import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot;
+import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.lbmanager.reconcile.Planner;
 import io.github.rollcall.lbmanager.reconcile.ReconcileLoop;
 import io.github.rollcall.lbmanager.replica.Activation;
@@ -23,7 +24,6 @@ import io.github.rollcall.lbmanager.status.HealthOnDemand;
 import io.github.rollcall.lbmanager.status.ManagerMetrics;
 import io.github.rollcall.lbmanager.status.ManagerStatus;
 import io.github.rollcall.lbmanager.v2.V2Hint;
-import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Monitored;
@@ -244,7 +244,7 @@ public final class ManagerService implements Monitored {
         restoreGuard.restored(reason);
     }
 
-    private Map<LoadBalancerId, Set<Member>> loadRecords() {
+    private Map<LoadBalancerId, ManagedRecord> loadRecords() {
         restoreGuard.verifyClusterIdentity();
         return store.managed();
     }

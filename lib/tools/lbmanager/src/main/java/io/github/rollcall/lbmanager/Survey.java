@@ -11,6 +11,7 @@ import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.keys.SimilarPathWarner;
 import io.github.rollcall.lbmanager.reconcile.Lane;
 import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot;
+import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.lbmanager.reconcile.MemberNames;
 import io.github.rollcall.lbmanager.reconcile.Observation;
 import io.github.rollcall.lbmanager.reconcile.Planner;
@@ -58,7 +59,7 @@ public final class Survey {
     private final String configPath;
     private final KeyIndex desired;
     private final @Nullable String restored;
-    private final Map<LoadBalancerId, Set<Member>> managed;
+    private final Map<LoadBalancerId, ManagedRecord> managed;
     private final Map<LoadBalancerId, Observation> observations = new ConcurrentSkipListMap<>();
     private final AtomicInteger exitCode = new AtomicInteger();
 
@@ -166,6 +167,7 @@ public final class Survey {
                             () -> out.accept(new PlanReport(
                                     id,
                                     Optional.empty(),
+                                    Set.of(),
                                     Optional.empty(),
                                     observation.problem().map(Throwable::getMessage))));
         });
@@ -175,12 +177,9 @@ public final class Survey {
     private void plan(Planner planner, LoadBalancerId id, Observation.Members actual, Consumer<PlanReport> out) {
         DesiredMembers keys = desired.members(id);
         ChangeRules rules = planner.rules();
-        ChangePlan plan = ChangePlan.of(
-                actual.complete(keys.members()),
-                actual.members(),
-                managed.getOrDefault(id, Set.of()),
-                rules,
-                rules.acceptReset() ? null : restored);
+        String hold = rules.acceptReset() ? null : restored;
+        ManagedRecord record = managed.getOrDefault(id, ManagedRecord.first(actual, keys, rules, hold));
+        ChangePlan plan = record.plan(actual.complete(keys.members()), actual, keys, rules, hold);
         Set<Member> overflow = id.kind() == LoadBalancerId.Kind.ROUTE53
                 ? RecordSetUpdate.fitting(plan.register(), actual.members(), plan.deregister())
                         .overflow()
@@ -191,7 +190,8 @@ public final class Survey {
                 Sets.difference(plan.register(), overflow), plan.deregister(), plan.heldBack(), plan.holdReason());
         Optional<RollcallException> problem =
                 overflow.isEmpty() ? Optional.empty() : Optional.of(Capacity.recordSetIsFull());
-        out.accept(new PlanReport(id, Optional.of(possible), ttl, problem.map(Throwable::getMessage)));
+        out.accept(new PlanReport(
+                id, Optional.of(possible), record.kept(actual, keys, rules), ttl, problem.map(Throwable::getMessage)));
         problem.ifPresent(full -> {
             Log.of(id.toString()).error(full.getMessage(), "members", MemberNames.of(overflow));
             raise(full.exit());
@@ -212,7 +212,11 @@ public final class Survey {
                     entry.getValue().known().map(actual -> health(id, actual)).orElse(Map.of());
             subjects.put(
                     id,
-                    LoadBalancerView.of(LoadBalancerSnapshot.of(id, entry.getValue()), desired.members(id), health));
+                    LoadBalancerView.of(
+                            LoadBalancerSnapshot.of(
+                                    id, entry.getValue(), managed.getOrDefault(id, ManagedRecord.EMPTY)),
+                            desired.members(id),
+                            health));
         });
         StatusTable table = new StatusTable(List.copyOf(subjects.values()));
         out.print(asJson ? table.json() : table.text());

@@ -283,7 +283,7 @@ record DeploymentPlan(
         if (!request.adopt() && (isRegistered || isSuspected)) {
             refusals.add(refusal(
                     TARGETS,
-                    replica.name() + " may be registered by hand, and the first key would deregister it",
+                    replica.name() + " may be registered by hand, so the deployment could not deregister it",
                     "see docs/guides/compose.md#moving-a-live-service"));
             return;
         }

@@ -31,7 +31,7 @@ public record Publication(
         List<String> problems,
         List<String> warnings,
         List<String> notes) {
-    /** Accompanies every problem. A corrected label can write the first key of a load balancer. */
+    /** Accompanies every problem. */
     public static final String PRECAUTION =
             "a change of labels or ports can deregister members, so first read docs/etcd-presence-reference.md#changing-labels-or-ports";
 

@@ -185,7 +185,6 @@ public final class DaemonCheck {
     }
 
     private Finding changeStatus(LoadBalancerId name) {
-        Finding finding = Route53Checks.changeStatus(aws, name);
-        return rules.switchTimeout() == null ? finding.orWarning("only --switch-timeout needs it") : finding;
+        return Route53Checks.changeStatus(aws, name).orWarning("without it, a switch-over always waits for 60 seconds");
     }
 }

@@ -6,7 +6,9 @@ import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.lbmanager.keys.ManagerRemedies;
+import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.lbmanager.reconcile.MemberNames;
 import io.github.rollcall.lbmanager.reconcile.Observation;
 import io.github.rollcall.lbmanager.reconcile.RecordSetUpdate;
@@ -29,13 +31,10 @@ final class FirstRunCheck {
 
     static Finding of(
             LoadBalancerApi api, LoadBalancerId id, Observation.Members actual, StoredState state, ChangeRules rules) {
-        Set<Member> owned = state.managed().getOrDefault(id, Set.of());
-        ChangePlan plan = ChangePlan.of(
-                actual.complete(state.keys().members(id).members()),
-                actual.members(),
-                owned,
-                rules,
-                rules.acceptReset() ? null : state.reset().orElse(null));
+        DesiredMembers keys = state.keys().members(id);
+        String hold = rules.acceptReset() ? null : state.reset().orElse(null);
+        ManagedRecord record = state.managed().getOrDefault(id, ManagedRecord.first(actual, keys, rules, hold));
+        ChangePlan plan = record.plan(actual.complete(keys.members()), actual, keys, rules, hold);
         if (id.kind() == LoadBalancerId.Kind.ROUTE53
                 && !RecordSetUpdate.fitting(plan.register(), actual.members(), plan.deregister())
                         .overflow()

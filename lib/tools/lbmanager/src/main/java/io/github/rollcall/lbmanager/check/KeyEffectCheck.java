@@ -23,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
 /** Reports which members lbmanager will deregister because of a new key. It compares lbmanager's plans with and without the key. */
 @NullMarked
 final class KeyEffectCheck {
-    /** The options of lbmanager are unknown on this host, so the plan uses their defaults. */
+    /** The options of lbmanager are unknown on this host, so the plan has no guards. */
     private static final ChangeRules DEFAULTS = new ChangeRules(ChangeRules.Policy.SYNC, 0, "100%", null, false);
 
     private KeyEffectCheck() {}
@@ -52,7 +52,11 @@ final class KeyEffectCheck {
         Set<Member> anyway = keys.hasKeys(id) ? removed(before, actual) : Set.of();
         keys.apply(Map.of(path + "/" + key, Long.MAX_VALUE));
         DesiredMembers after = keys.members(id);
-        Set<Member> caused = Sets.difference(removed(after, actual), anyway);
+        // A key of class multiple does not affect the members without a key.
+        Set<Member> caused = after.memberClass() == MemberClass.SINGLE
+                ? Sets.difference(
+                        removed(after, actual), before.memberClass() == MemberClass.SINGLE ? anyway : Set.of())
+                : Sets.intersection(removed(after, actual), actual.complete(before.members()));
 
         if (caused.isEmpty()) {
             return Finding.ok("this key causes no deregistration"
@@ -60,7 +64,9 @@ final class KeyEffectCheck {
         }
         String detail = "lbmanager will deregister " + FirstRunCheck.withHealth(caused, api, id, actual);
         if (before.members().isEmpty()) {
-            return Finding.warning(detail + ", because this is the first key of " + id, ManagerRemedies.KEEP_MEMBERS);
+            return Finding.warning(
+                    detail + ", because a key of class single replaces all members",
+                    "if they must stay, use the class multiple");
         }
         String reason = before.memberClass() == after.memberClass()
                 ? "the class single keeps only the newest member"
@@ -76,7 +82,7 @@ final class KeyEffectCheck {
     /** Reports that the effect of the key could not be determined. */
     static Finding unknown(String reason) {
         return Finding.notChecked(
-                reason + "; lbmanager deregisters every member that has no key", ManagerRemedies.KEEP_MEMBERS);
+                reason + "; a key of class single replaces all other members", ManagerRemedies.KEEP_MEMBERS);
     }
 
     private static Set<Member> removed(DesiredMembers desired, Observation.Members actual) {

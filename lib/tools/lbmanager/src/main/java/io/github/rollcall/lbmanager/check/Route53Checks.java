@@ -63,7 +63,7 @@ final class Route53Checks {
             List<String> toWrite = addresses(wanted, type);
             List<String> listed = addresses(actual, type);
             boolean deletes = policy != ChangeRules.Policy.UPSERT_ONLY
-                    && (!toWrite.isEmpty() || (policy == ChangeRules.Policy.SYNC && !listed.isEmpty()));
+                    && (!toWrite.isEmpty() || (policy != ChangeRules.Policy.OWNED && !listed.isEmpty()));
             if (toWrite.isEmpty() && !deletes) {
                 continue;
             }

@@ -14,15 +14,14 @@ public final class ManagerRemedies {
             + " docs/lbmanager-runbook.md#removals-are-held-back";
 
     /** Keys are missing, malformed or below the wrong path. */
-    public static final String KEYS = "the first valid key of a load balancer deregisters all members without a key,"
-            + " so follow docs/lbmanager-runbook.md#correcting-keys";
+    public static final String KEYS =
+            "a corrected key can replace other members, so follow docs/lbmanager-runbook.md#correcting-keys";
 
     /** Members would be deregistered, because they have no key or because a newer key supersedes their keys. */
     public static final String KEEP_MEMBERS = "to keep such members, follow docs/lbmanager-runbook.md#correcting-keys";
 
     /** A load balancer has lost all its keys, and may still have members. */
-    public static final String NO_KEYS =
-            "its next key deregisters the other members, so follow docs/lbmanager-runbook.md#correcting-keys";
+    public static final String NO_KEYS = "to write its keys again, follow docs/lbmanager-runbook.md#correcting-keys";
 
     /** AWS refuses to register members. */
     public static final String REFUSED = "correct the cause; deleting these keys can deregister other members,"

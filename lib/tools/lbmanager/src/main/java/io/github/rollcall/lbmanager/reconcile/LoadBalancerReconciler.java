@@ -20,9 +20,12 @@ import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +34,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -111,9 +115,11 @@ public final class LoadBalancerReconciler {
         if (!(snapshot.observation() instanceof Observation.Members actual)) {
             return withoutMembers(state, snapshot.observation(), desired);
         }
-        if (state.isRecordInDoubt() && !desired.members().isEmpty()) {
+        if (state.isRecordInDoubt()
+                && snapshot.isManaged()
+                && !desired.members().isEmpty()) {
             // A member that is registered without a record would never be removed after a change of the leader.
-            saveRecord(state, snapshot.owned());
+            saveRecord(state, snapshot.record());
             return CONTINUE;
         }
         Planner.Input input = new Planner.Input(snapshot, actual, desired, hold.get(), nanoTime.getAsLong());
@@ -144,10 +150,10 @@ public final class LoadBalancerReconciler {
         return CONTINUE;
     }
 
-    private void saveRecord(LoadBalancerState state, Set<Member> owned) {
+    private void saveRecord(LoadBalancerState state, ManagedRecord record) {
         state.recordChangeStarted();
-        store.saveOwned(state.id(), owned);
-        state.recorded(owned);
+        store.save(state.id(), record);
+        state.recorded(record);
     }
 
     /** Applies one step. Each method returns the delay until the next step. */
@@ -167,13 +173,12 @@ public final class LoadBalancerReconciler {
         }
 
         @Override
-        public Optional<Duration> adopt() {
-            return disown(Set.of());
-        }
-
-        @Override
-        public Optional<Duration> disown(Set<Member> stillOwned) {
-            saveRecord(state, stillOwned);
+        public Optional<Duration> save(ManagedRecord record) {
+            saveRecord(state, record);
+            Set<Member> kept = record.kept(actual, desired, planner.rules());
+            if (!before.isManaged() && !kept.isEmpty()) {
+                state.log().info("keeping the members from before the first key", "members", MemberNames.of(kept));
+            }
             return CONTINUE;
         }
 
@@ -191,6 +196,9 @@ public final class LoadBalancerReconciler {
         @Override
         public Optional<Duration> register(Set<Member> members) {
             own(members);
+            if (!members.isEmpty()) {
+                state.registrationStarted();
+            }
             Map<Member, RollcallException> refused = send(members, LoadBalancer::register);
             recordRefusals(refused);
             recordChange(Sets.difference(members, refused.keySet()), Set.of());
@@ -269,10 +277,9 @@ public final class LoadBalancerReconciler {
 
         @Override
         public Optional<Duration> switchOver(Member successor, ChangePlan plan) {
-            SwitchOver pending = before.switchOver()
-                    .filter(earlier -> earlier.member().equals(successor))
-                    .orElseGet(() -> SwitchOver.begin(successor, nanoTime.getAsLong()));
-            boolean isInService = isInService(successor, balancer().health());
+            SwitchOver pending = waitFor(successor);
+            boolean isInService =
+                    healthUnlessDenied().map(all -> isInService(successor, all)).orElse(true);
             boolean isFixedWait = false;
             if (isInService && apis.apply(id) instanceof DnsApi dns) {
                 pending = pending.with(dnsChanges.poll(dns, id, pending.propagation()));
@@ -285,15 +292,84 @@ public final class LoadBalancerReconciler {
                 state.switchOverFinished();
                 return deregister(plan);
             }
+            return keepWaitingFor(
+                    pending,
+                    plan,
+                    isFixedWait ? Timeline.FOREVER : planner.rules().switchTimeout());
+        }
+
+        @Override
+        public Optional<Duration> replace(ChangePlan plan) {
+            Set<Member> successors = actual.complete(desired.members());
+            Set<Member> replaced = replacedAmong(plan.deregister());
+            Set<Member> staying = replaced.isEmpty()
+                    ? replaced
+                    : healthUnlessDenied()
+                            .map(health -> SuccessorRule.staying(replaced, successors, state.successors(), health))
+                            .orElse(Set.of());
+            if (staying.isEmpty()) {
+                state.switchOverFinished();
+                return deregister(plan);
+            }
+            if (!before.record().retiring().containsAll(staying)) {
+                saveRecord(state, before.record().withRetiring(staying));
+                state.log()
+                        .info(
+                                "keeping the replaced members until a new member is in service",
+                                "members",
+                                MemberNames.of(staying));
+            }
+            Set<Member> leaving = Set.copyOf(Sets.difference(plan.deregister(), staying));
+            Member first = Collections.min(successors, Comparator.comparing(Member::toString));
+            return leaving.isEmpty()
+                    ? keepWaitingFor(waitFor(first), plan, planner.rules().switchTimeout())
+                    : deregisterOnly(leaving);
+        }
+
+        /**
+         * Returns the members that are waiting already, or that had a key without a lease just before a new key was written. The watch
+         * does not report the lease of a deleted key, so etcd's history is read.
+         */
+        private Set<Member> replacedAmong(Set<Member> leaving) {
+            Set<Member> replaced = new HashSet<>(before.record().retiring());
+            LongStream.concat(LongStream.of(desired.revision()), state.firstUnsettledRevision().stream())
+                    .distinct()
+                    .takeWhile(revision -> !replaced.containsAll(leaving))
+                    .mapToObj(revision -> KeyIndex.membersIn(store.readPermanentKeysAt(id + "/", revision - 1)))
+                    .forEach(earlier -> replaced.addAll(actual.complete(earlier.members())));
+            return Set.copyOf(Sets.intersection(leaving, replaced));
+        }
+
+        /** The IAM policy of the original tool does not allow this read. Nothing waits then. */
+        private Optional<List<MemberHealth>> healthUnlessDenied() {
+            try {
+                return Optional.of(balancer().health());
+            } catch (RollcallException e) {
+                if (e.exit() != ExitCode.REFUSED) {
+                    throw e;
+                }
+                state.log()
+                        .warn("not waiting for the new member, because its health cannot be read: " + e.getMessage());
+                return Optional.empty();
+            }
+        }
+
+        private SwitchOver waitFor(Member successor) {
+            return before.switchOver()
+                    .filter(earlier -> earlier.member().equals(successor))
+                    .orElseGet(() -> SwitchOver.begin(successor, nanoTime.getAsLong()));
+        }
+
+        /** The timeout only reports the wait. */
+        private Optional<Duration> keepWaitingFor(SwitchOver pending, ChangePlan plan, Duration timeout) {
             state.planned(plan);
             state.switchOverPending(pending);
             Duration waited = Duration.ofNanos(nanoTime.getAsLong() - pending.since());
-            Duration timeout = planner.rules().switchTimeout();
             Duration delay = healthPollAfter(waited);
-            if (waited.compareTo(timeout) >= 0 && !isFixedWait) {
+            if (waited.compareTo(timeout) >= 0) {
                 state.waitTimedOut(new RollcallException(
                         ExitCode.TEMPORARY,
-                        successor + " is not in service after " + Durations.format(timeout)
+                        pending.member() + " is not in service after " + Durations.format(timeout)
                                 + " (--switch-timeout): the old member stays registered"));
                 state.retryScheduled(delay);
             }
@@ -314,8 +390,12 @@ public final class LoadBalancerReconciler {
             Map<Member, RollcallException> refused = remove(leaving);
             Set<Member> removed = Sets.difference(leaving, refused.keySet());
             recordChange(Set.of(), removed);
+            ManagedRecord record = state.snapshot().record();
+            ManagedRecord remaining = record.without(removed);
             if (planner.rules().policy() == ChangeRules.Policy.OWNED) {
-                var unused = disown(Sets.difference(before.owned(), removed));
+                saveRecord(state, remaining.withOwned(Sets.difference(record.owned(), removed)));
+            } else if (!remaining.equals(record)) {
+                saveRecord(state, remaining);
             }
             if (!refused.isEmpty()) {
                 throw refused.values().iterator().next();
@@ -330,7 +410,7 @@ public final class LoadBalancerReconciler {
             // Deleting a record cannot be corrected later, so it needs proof that the members are gone.
             boolean deletesRecord =
                     (desired.members().isEmpty() && plan.heldBack().isEmpty())
-                            || planner.ownsAbsentMembers(before, actual);
+                            || planner.recordsAbsentMembers(before, actual);
             Optional<Duration> untilReliable = deletesRecord
                             && before.reliability() != LoadBalancerSnapshot.Reliability.RELIABLE
                             && before.refusals().reasons().isEmpty()
@@ -379,8 +459,10 @@ public final class LoadBalancerReconciler {
         /** Ownership is recorded before the registration. Otherwise a crash could leave a member that is never removed. */
         private void own(Set<Member> members) {
             if (planner.rules().policy() == ChangeRules.Policy.OWNED
-                    && !before.owned().containsAll(members)) {
-                saveRecord(state, Sets.union(before.owned(), members));
+                    && !before.record().owned().containsAll(members)) {
+                saveRecord(
+                        state,
+                        before.record().withOwned(Sets.union(before.record().owned(), members)));
             }
         }
 

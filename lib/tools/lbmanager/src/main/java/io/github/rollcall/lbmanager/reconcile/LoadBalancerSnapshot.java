@@ -2,7 +2,6 @@ package io.github.rollcall.lbmanager.reconcile;
 
 import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
 import java.util.Optional;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The state of one load balancer at one moment. The planner, the status page and the metrics read only this immutable view.
  *
- * @param owned the members that lbmanager registered itself. They are tracked only with {@code --policy owned}.
+ * @param record etcd's record, which is empty if the load balancer is not managed
  * @param plan the last plan for removals, which names the members that a guard holds back
  * @param roomWait what the old members of a full load balancer wait for
  * @param failure the failure of the last reconciliation
@@ -27,7 +26,7 @@ public record LoadBalancerSnapshot(
         Observation observation,
         Reliability reliability,
         Management management,
-        Set<Member> owned,
+        ManagedRecord record,
         ChangePlan plan,
         Refusals refusals,
         Optional<SwitchOver> switchOver,
@@ -61,14 +60,14 @@ public record LoadBalancerSnapshot(
         CONFIRMED_WITHOUT_KEYS
     }
 
-    /** Returns the state of a load balancer about which only an observation is known. */
-    public static LoadBalancerSnapshot of(LoadBalancerId id, Observation observation) {
+    /** Returns the state of a load balancer about which only an observation and a record are known. */
+    public static LoadBalancerSnapshot of(LoadBalancerId id, Observation observation, ManagedRecord record) {
         return new LoadBalancerSnapshot(
                 id,
                 observation,
                 Reliability.RELIABLE,
                 Management.UNMANAGED,
-                Set.of(),
+                record,
                 NO_PLAN,
                 Refusals.NONE,
                 Optional.empty(),
@@ -78,6 +77,11 @@ public record LoadBalancerSnapshot(
                 Optional.empty(),
                 0,
                 0);
+    }
+
+    /** Returns the state of a load balancer about which only an observation is known. */
+    public static LoadBalancerSnapshot of(LoadBalancerId id, Observation observation) {
+        return of(id, observation, ManagedRecord.EMPTY);
     }
 
     public boolean isManaged() {

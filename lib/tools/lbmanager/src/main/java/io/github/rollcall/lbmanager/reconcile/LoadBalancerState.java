@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -57,6 +57,14 @@ public final class LoadBalancerState {
     /** A change has been sent, and AWS has not confirmed it. */
     private boolean isChanging;
 
+    /** The revision of the newest key when the load balancer last settled, or 0. */
+    private long settledRevision;
+
+    /** The revision of the first new key that a step has seen since then. */
+    private OptionalLong firstUnsettledRevision = OptionalLong.empty();
+
+    private SuccessorRule.Successors successors = SuccessorRule.Successors.UNKNOWN;
+
     public LoadBalancerState(LoadBalancerId id, InstantSource clock) {
         this.id = id;
         this.clock = clock;
@@ -78,7 +86,7 @@ public final class LoadBalancerState {
                 observation,
                 lag.reliability(),
                 ownership.management(),
-                ownership.owned(),
+                ownership.record(),
                 plan,
                 refusals,
                 switchOver,
@@ -101,6 +109,10 @@ public final class LoadBalancerState {
     }
 
     public synchronized void keysChanged() {
+        // The last read of a released load balancer can be old, and a first key must record all of its members.
+        if (ownership.management() == LoadBalancerSnapshot.Management.UNMANAGED) {
+            observation = new Observation.Unread();
+        }
         progress = Progress.OUTDATED;
     }
 
@@ -152,9 +164,9 @@ public final class LoadBalancerState {
     /**
      * This replica has become the leader. Another replica may have changed the load balancer in the meantime.
      *
-     * @param record the owned members from etcd's record, or empty if the load balancer is not managed
+     * @param record etcd's record, or empty if the load balancer is not managed
      */
-    synchronized void takenOver(Optional<Set<Member>> record) {
+    synchronized void takenOver(Optional<ManagedRecord> record) {
         ownership = record.map(Ownership::of).orElse(Ownership.NONE);
         refusals = Refusals.NONE;
         switchOver = Optional.empty();
@@ -174,9 +186,9 @@ public final class LoadBalancerState {
         return ownership.isInDoubt();
     }
 
-    /** etcd now has a record of the load balancer with these owned members. */
-    synchronized void recorded(Set<Member> members) {
-        ownership = ownership.recorded(members);
+    /** etcd now has this record of the load balancer. */
+    synchronized void recorded(ManagedRecord record) {
+        ownership = ownership.recorded(record);
     }
 
     /** A step begins. This must precede reading the keys and the snapshot for that step. */
@@ -188,6 +200,9 @@ public final class LoadBalancerState {
     synchronized void keysRead(DesiredMembers desired) {
         if (!desired.members().isEmpty()) {
             ownership = ownership.withKeys();
+            if (firstUnsettledRevision.isEmpty() && desired.revision() > settledRevision) {
+                firstUnsettledRevision = OptionalLong.of(desired.revision());
+            }
         }
     }
 
@@ -203,6 +218,19 @@ public final class LoadBalancerState {
     }
 
     // --- changes
+
+    /** Members are about to be registered. They count as new until the load balancer has settled. */
+    synchronized void registrationStarted() {
+        successors = SuccessorRule.Successors.NEW;
+    }
+
+    synchronized OptionalLong firstUnsettledRevision() {
+        return firstUnsettledRevision;
+    }
+
+    synchronized SuccessorRule.Successors successors() {
+        return ownership.record().retiring().isEmpty() ? successors : SuccessorRule.Successors.NEW;
+    }
 
     synchronized void changeStarted() {
         isChanging = true;
@@ -267,6 +295,9 @@ public final class LoadBalancerState {
 
     /** No more changes are possible for now. Refused and held-back members may remain. */
     public synchronized void settled(DesiredMembers desired) {
+        successors = SuccessorRule.Successors.UNKNOWN;
+        settledRevision = desired.revision();
+        firstUnsettledRevision = OptionalLong.empty();
         switchOver = Optional.empty();
         roomWait = new RoomWait.None();
         outage.recovered();

@@ -2,13 +2,11 @@ package io.github.rollcall.lbmanager.reconcile;
 
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
-import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.internal.DnsChangeLog;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** The records that lbmanager keeps in etcd. Every method blocks, and throws a {@link RollcallException} if it fails. */
@@ -17,14 +15,17 @@ public interface ManagerRecords {
     /** Returns true if there is a record of the load balancer. */
     boolean isManaged(LoadBalancerId balancer);
 
-    /** Records that the load balancer is managed, and which members lbmanager has registered or is about to register. */
-    void saveOwned(LoadBalancerId balancer, Set<Member> members);
+    /** Records that the load balancer is managed, and replaces its record in one transaction. */
+    void save(LoadBalancerId balancer, ManagedRecord record);
 
     /** Deletes the record of a load balancer. */
     void removeManaged(LoadBalancerId balancer);
 
     /** Reads the revisions of the keys that begin with a prefix. The prefix and the keys are relative to the configuration path. */
     Map<String, Long> readKeys(String prefix);
+
+    /** Reads the keys without a lease as {@link #readKeys} does, but at an earlier revision. There are none if etcd has compacted it. */
+    Map<String, Long> readPermanentKeysAt(String prefix, long revision);
 
     /** Deletes those of the keys that have not been written again. */
     void deleteUnchanged(Collection<DesiredMembers.Key> keys);

@@ -1,32 +1,29 @@
 package io.github.rollcall.lbmanager.reconcile;
 
 import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot.Management;
-import io.github.rollcall.loadbalancer.Member;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * What this replica knows about etcd's record of one load balancer. Pure.
  *
- * @param owned the members that lbmanager registered itself
  * @param isInDoubt a change of the record has been sent, and etcd has not confirmed it
  */
 @NullMarked
-record Ownership(Management management, Set<Member> owned, boolean isInDoubt) {
-    static final Ownership NONE = new Ownership(Management.UNMANAGED, Set.of(), false);
+record Ownership(Management management, ManagedRecord record, boolean isInDoubt) {
+    static final Ownership NONE = new Ownership(Management.UNMANAGED, ManagedRecord.EMPTY, false);
 
-    static Ownership of(Set<Member> owned) {
-        return new Ownership(Management.MANAGED, owned, false);
+    static Ownership of(ManagedRecord record) {
+        return new Ownership(Management.MANAGED, record, false);
     }
 
     /** The record is about to be changed or deleted. If that fails, etcd may still have applied it. */
     Ownership inDoubt() {
-        return new Ownership(management, owned, true);
+        return new Ownership(management, record, true);
     }
 
-    /** etcd now has a record with these owned members. */
-    Ownership recorded(Set<Member> members) {
-        return new Ownership(management, Set.copyOf(members), false).moved(Management.UNMANAGED, Management.MANAGED);
+    /** etcd now has this record. */
+    Ownership recorded(ManagedRecord saved) {
+        return new Ownership(management, saved, false).moved(Management.UNMANAGED, Management.MANAGED);
     }
 
     /** The load balancer has been read again since its last key was deleted. */
@@ -40,6 +37,6 @@ record Ownership(Management management, Set<Member> owned, boolean isInDoubt) {
     }
 
     private Ownership moved(Management from, Management to) {
-        return management == from ? new Ownership(to, owned, isInDoubt) : this;
+        return management == from ? new Ownership(to, record, isInDoubt) : this;
     }
 }

@@ -51,11 +51,14 @@ public final class Planner {
         LoadBalancerSnapshot state = input.state();
         Set<Member> actual = input.actual().members();
         if (!state.isManaged()) {
-            return new Step.Adopt();
+            return new Step.Save(ManagedRecord.first(input.actual(), input.desired(), rules, input.hold()));
         }
-        if (ownsAbsentMembers(state, input.actual())
-                && state.reliability() == LoadBalancerSnapshot.Reliability.RELIABLE) {
-            return new Step.Disown(Set.copyOf(Sets.intersection(state.owned(), actual)));
+        ManagedRecord current = state.record().withoutKeyed(input.actual(), input.desired());
+        if (state.reliability() == LoadBalancerSnapshot.Reliability.RELIABLE) {
+            current = current.withoutAbsent(actual, rules.policy());
+        }
+        if (!current.equals(state.record())) {
+            return new Step.Save(current);
         }
         if (ttlToSet(input.actual(), input.desired()).isPresent()) {
             return new Step.UpdateTtl();
@@ -70,9 +73,9 @@ public final class Planner {
         return removal(input, wanted);
     }
 
-    /** Returns true if {@code --policy owned} has recorded members that are not registered. */
-    boolean ownsAbsentMembers(LoadBalancerSnapshot state, Observation.Members actual) {
-        return rules.policy() == ChangeRules.Policy.OWNED && !actual.members().containsAll(state.owned());
+    /** Returns true if the record names members that are not registered. */
+    boolean recordsAbsentMembers(LoadBalancerSnapshot state, Observation.Members actual) {
+        return !state.record().withoutAbsent(actual.members(), rules.policy()).equals(state.record());
     }
 
     /** Returns the TTL that a domain name with keys must be given, if it has another one. */
@@ -115,9 +118,14 @@ public final class Planner {
         }
         if (!waitsForSuccessor(input)) {
             boolean isMakingRoom = input.state().roomWait().hasBegun() && !wanted.isEmpty();
-            return refusals.lackRoom() || isMakingRoom
-                    ? new Step.MakeRoom(plan.deregister())
-                    : new Step.Deregister(plan);
+            if (refusals.lackRoom() || isMakingRoom) {
+                return new Step.MakeRoom(plan.deregister());
+            }
+            // Route 53 has no health checks, and an added address is served no later than a removal takes effect.
+            boolean mayWait = rules.switchTimeout() != null
+                    && !wanted.isEmpty()
+                    && input.state().id().kind() != LoadBalancerId.Kind.ROUTE53;
+            return mayWait ? new Step.Replace(plan) : new Step.Deregister(plan);
         }
         // The successor needs only one free place. The other members, at least one, serve until it is in service.
         return refusals.lackRoom() && plan.deregister().size() > 1
@@ -126,7 +134,7 @@ public final class Planner {
     }
 
     private ChangePlan plan(Input input, Set<Member> wanted, @Nullable String hold) {
-        return ChangePlan.of(wanted, input.actual().members(), input.state().owned(), rules, hold);
+        return input.state().record().plan(wanted, input.actual(), input.desired(), rules, hold);
     }
 
     private boolean waitsForSuccessor(Input input) {

@@ -4,7 +4,6 @@ import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.RequestBudget;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
-import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Log;
@@ -115,7 +114,7 @@ public final class ReconcileLoop {
      *
      * @param managed the load balancers of which etcd has a record, each with its owned members
      */
-    public synchronized void resume(Map<LoadBalancerId, Set<Member>> managed) {
+    public synchronized void resume(Map<LoadBalancerId, ManagedRecord> managed) {
         if (mode == Mode.STOPPED) {
             return;
         }

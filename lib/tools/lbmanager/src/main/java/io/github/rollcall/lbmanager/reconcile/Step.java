@@ -13,9 +13,7 @@ public sealed interface Step {
 
     /** Has one method per kind of step. */
     interface Handler<R> {
-        R adopt();
-
-        R disown(Set<Member> stillOwned);
+        R save(ManagedRecord record);
 
         R updateTtl();
 
@@ -31,22 +29,16 @@ public sealed interface Step {
 
         R switchOver(Member successor, ChangePlan plan);
 
+        R replace(ChangePlan plan);
+
         R settle(ChangePlan plan);
     }
 
-    /** Records in etcd that the load balancer is managed. This precedes its first change. */
-    record Adopt() implements Step {
+    /** Writes the load balancer's record. The first record precedes its first change. */
+    record Save(ManagedRecord record) implements Step {
         @Override
         public <R> R accept(Handler<R> handler) {
-            return handler.adopt();
-        }
-    }
-
-    /** Forgets owned members that are not registered. If such a member returns, another client has added it. */
-    record Disown(Set<Member> stillOwned) implements Step {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.disown(stillOwned);
+            return handler.save(record);
         }
     }
 
@@ -103,6 +95,14 @@ public sealed interface Step {
         @Override
         public <R> R accept(Handler<R> handler) {
             return handler.switchOver(successor, plan);
+        }
+    }
+
+    /** Deregisters the members that the plan removes, except those that {@link SuccessorRule} keeps for now. */
+    record Replace(ChangePlan plan) implements Step {
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.replace(plan);
         }
     }
 

@@ -5,7 +5,7 @@ import io.github.rollcall.membership.internal.Propagation;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The wait for the new member of class {@code single} to be in service.
+ * The wait for a new member to be in service.
  *
  * @param since when the wait began, as {@link System#nanoTime()}
  * @param propagation how far the member's address has spread. It is used only for Route 53.

@@ -1,8 +1,8 @@
 package io.github.rollcall.lbmanager.replica;
 
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.lbmanager.reconcile.ReconcileLoop;
-import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.ReconcileQueue;
@@ -11,7 +11,6 @@ import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -28,7 +27,7 @@ public final class Activation implements Leadership.Listener {
 
     private final ReconcileLoop loop;
     private final Consumer<Runnable> catchUp;
-    private final Supplier<Map<LoadBalancerId, Set<Member>>> records;
+    private final Supplier<Map<LoadBalancerId, ManagedRecord>> records;
     private final Runnable onActive;
     private final ReconcileQueue<Attempt> attempts;
     private final OutageLog outage = new OutageLog(Log.of("lbmanager"));
@@ -46,7 +45,7 @@ public final class Activation implements Leadership.Listener {
     public Activation(
             ReconcileLoop loop,
             Consumer<Runnable> catchUp,
-            Supplier<Map<LoadBalancerId, Set<Member>>> records,
+            Supplier<Map<LoadBalancerId, ManagedRecord>> records,
             Runnable onActive,
             ReconcileQueue.Scheduler scheduler) {
         this.loop = loop;
@@ -97,7 +96,7 @@ public final class Activation implements Leadership.Listener {
         return current.equals(Optional.of(attempt));
     }
 
-    private synchronized boolean resume(Attempt attempt, Map<LoadBalancerId, Set<Member>> managed) {
+    private synchronized boolean resume(Attempt attempt, Map<LoadBalancerId, ManagedRecord> managed) {
         if (isCurrent(attempt)) {
             loop.resume(managed);
         }

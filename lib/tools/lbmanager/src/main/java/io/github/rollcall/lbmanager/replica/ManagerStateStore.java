@@ -9,6 +9,7 @@ import io.github.rollcall.etcd.LeaderElection;
 import io.github.rollcall.etcd.Lease;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
+import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.lbmanager.reconcile.ManagerRecords;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
@@ -20,12 +21,13 @@ import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What {@code lbmanager} has to know after a restart, and keeps in etcd beside its configuration:
@@ -34,6 +36,8 @@ import java.util.function.UnaryOperator;
  * /rollcall/lbmanager/lbManager/managed/elb/us-east-1/web   had a key once, and has not been emptied since; the value
  *                                                           names the members that lbmanager itself added, with
  *                                                           --policy owned only: {"owned":["i-1"]}
+ * /rollcall/lbmanager/lbManager/existing/elb/us-east-1/web  the members from before the first key: {"members":["i-1"]}
+ * /rollcall/lbmanager/lbManager/retiring/elb/us-east-1/web  the members that wait for a successor, in the same form
  * /rollcall/lbmanager/lbManager/dns-change/route53/...      the ID of the last Route 53 change that added an address
  * /rollcall/lbmanager/lbManager/dns-removal/route53/...     the ID of the last Route 53 change that removed an address
  * /rollcall/lbmanager/lbManager/cluster                     the id of the etcd cluster that removals are made for
@@ -48,6 +52,8 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
     private static final Duration REMOVAL_RECORD_TTL = Duration.ofMinutes(15);
 
     private record Managed(List<String> owned) {}
+
+    private record Listed(List<String> members) {}
 
     private final EtcdConnection etcd;
     private final String configPath;
@@ -69,25 +75,49 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
         return "/rollcall/lbmanager" + configPath + "/" + what;
     }
 
-    /** The load balancers that are managed, each with those of its members that lbmanager itself added. */
-    public Map<LoadBalancerId, Set<Member>> managed() {
-        Map<LoadBalancerId, Set<Member>> all = new HashMap<>();
+    /** Returns the records of the managed load balancers. A load balancer with a malformed record counts as not managed. */
+    public Map<LoadBalancerId, ManagedRecord> managed() {
+        Map<String, String> values = new HashMap<>();
+        etcd.all(key(configPath, "")).forEach(entry -> values.put(entry.key(), entry.value()));
+        Map<LoadBalancerId, ManagedRecord> all = new HashMap<>();
         String prefix = key(configPath, "managed/");
-        etcd.all(prefix).forEach(entry -> {
+        values.forEach((key, value) -> {
+            if (!key.startsWith(prefix)) {
+                return;
+            }
+            String name = key.substring(prefix.length());
             try {
-                String balancer = entry.key().substring(prefix.length()) + "/multiple";
-                List<String> owned = entry.value().isEmpty()
+                List<String> owned = value.isEmpty()
                         ? List.of()
-                        : GSON.fromJson(entry.value(), Managed.class).owned();
-                Set<Member> members = new HashSet<>();
-                owned.forEach(
-                        id -> members.add(MemberKey.parse(balancer + "/" + id).member()));
-                all.put(LoadBalancerId.of(BalancerKey.parse(balancer)), members);
+                        : GSON.fromJson(value, Managed.class).owned();
+                all.put(
+                        LoadBalancerId.of(BalancerKey.parse(name + "/multiple")),
+                        new ManagedRecord(
+                                members(name, owned),
+                                listed(values, "existing/", name),
+                                listed(values, "retiring/", name)));
             } catch (IllegalArgumentException | JsonParseException | NullPointerException e) {
-                Log.of("etcd").warn("ignoring unknown key", "key", entry.key());
+                Log.of("etcd").warn("ignoring unknown key", "key", key);
             }
         });
         return all;
+    }
+
+    private Set<Member> listed(Map<String, String> values, String folder, String balancer) {
+        String value = values.get(key(configPath, folder + balancer));
+        return value == null
+                ? Set.of()
+                : members(balancer, GSON.fromJson(value, Listed.class).members());
+    }
+
+    private static Set<Member> members(String balancer, List<String> names) {
+        return names.stream()
+                .map(name -> MemberKey.parse(balancer + "/multiple/" + name).member())
+                .collect(Collectors.toSet());
+    }
+
+    private static List<String> names(Set<Member> members) {
+        return members.stream().map(Member::toString).sorted().toList();
     }
 
     @Override
@@ -95,16 +125,30 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
         return etcd.get(key("managed/", balancer)).isPresent();
     }
 
-    /** It is managed from now on, and these are the members that lbmanager itself has added, or is about to. */
     @Override
-    public void saveOwned(LoadBalancerId balancer, Set<Member> members) {
-        List<String> owned = members.stream().map(Member::toString).sorted().toList();
-        write(etcd.transaction().put(key("managed/", balancer), GSON.toJson(new Managed(owned))));
+    public void save(LoadBalancerId balancer, ManagedRecord record) {
+        EtcdTransaction save =
+                etcd.transaction().put(key("managed/", balancer), GSON.toJson(new Managed(names(record.owned()))));
+        saveList(save, key("existing/", balancer), record.existing());
+        saveList(save, key("retiring/", balancer), record.retiring());
+        write(save);
+    }
+
+    private static void saveList(EtcdTransaction save, String key, Set<Member> members) {
+        if (members.isEmpty()) {
+            save.delete(key);
+        } else {
+            save.put(key, GSON.toJson(new Listed(names(members))));
+        }
     }
 
     @Override
     public void removeManaged(LoadBalancerId balancer) {
-        write(etcd.transaction().delete(key("managed/", balancer)).delete(key("dns-change/", balancer)));
+        write(etcd.transaction()
+                .delete(key("managed/", balancer))
+                .delete(key("existing/", balancer))
+                .delete(key("retiring/", balancer))
+                .delete(key("dns-change/", balancer)));
     }
 
     @Override
@@ -138,10 +182,19 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
 
     @Override
     public Map<String, Long> readKeys(String prefix) {
-        Map<String, Long> revisions = new HashMap<>();
-        etcd.all(configPath + "/" + prefix)
-                .forEach(entry -> revisions.put(entry.key().substring(configPath.length() + 1), entry.modRevision()));
-        return revisions;
+        return revisions(etcd.all(configPath + "/" + prefix).stream());
+    }
+
+    @Override
+    public Map<String, Long> readPermanentKeysAt(String prefix, long revision) {
+        return revisions(etcd.allAt(configPath + "/" + prefix, revision).stream()
+                .flatMap(List::stream)
+                .filter(entry -> entry.lease() == 0));
+    }
+
+    private Map<String, Long> revisions(Stream<EtcdEntry> entries) {
+        return entries.collect(
+                Collectors.toMap(entry -> entry.key().substring(configPath.length() + 1), EtcdEntry::modRevision));
     }
 
     /** Deletes keys that were not put again since. */

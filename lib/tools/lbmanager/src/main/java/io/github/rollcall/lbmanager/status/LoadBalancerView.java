@@ -25,6 +25,9 @@ public final class LoadBalancerView {
     /** A summary ends with these words if the load balancer has not been read. */
     static final String MEMBERS_UNKNOWN = "registered members unknown";
 
+    /** This is the reason of a member that stays without a key. */
+    static final String EXISTING = "registered before the first key";
+
     private LoadBalancerView() {}
 
     public static Status.Subject of(LoadBalancerSnapshot state, DesiredMembers keys, Map<Member, MemberHealth> health) {
@@ -54,6 +57,7 @@ public final class LoadBalancerView {
     private static Status.Member member(
             LoadBalancerSnapshot state, Member member, Set<Member> desired, @Nullable MemberHealth health) {
         boolean isDesired = desired.contains(member);
+        boolean isExisting = !isDesired && state.record().existing().contains(member);
         Optional<Boolean> isRegistered =
                 state.observation().known().map(known -> known.members().contains(member));
         RollcallException refusal = state.refusals().reasons().get(member);
@@ -62,13 +66,19 @@ public final class LoadBalancerView {
             reason = "held back: " + state.plan().holdReason();
         } else if (refusal != null && !isRegistered.orElse(false)) {
             reason = refusal.getMessage();
+        } else if (isExisting) {
+            reason = EXISTING;
+        } else if (!isDesired && state.record().retiring().contains(member)) {
+            reason = "stays until a new member is in service";
         }
         boolean isHealthy = !isDesired || health == null || health.state() == MemberHealth.State.IN_SERVICE;
         return new Status.Member(
                 member.toString(),
                 isDesired,
                 isRegistered.orElse(null),
-                isRegistered.orElse(isDesired) == isDesired && isHealthy ? Status.Level.OK : Status.Level.WARNING,
+                (isExisting || isRegistered.orElse(isDesired) == isDesired) && isHealthy
+                        ? Status.Level.OK
+                        : Status.Level.WARNING,
                 health == null ? "" : health.state().words(),
                 reason);
     }

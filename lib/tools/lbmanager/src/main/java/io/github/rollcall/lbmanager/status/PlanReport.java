@@ -19,16 +19,22 @@ import org.jspecify.annotations.NullMarked;
  * The result of {@code lbmanager plan} for one load balancer.
  *
  * @param changes empty if the members could not be read
+ * @param existing the members that stay without a key
  * @param ttl the TTL that would be set
  */
 @NullMarked
 public record PlanReport(
-        LoadBalancerId id, Optional<ChangePlan> changes, Optional<Duration> ttl, Optional<String> problem) {
+        LoadBalancerId id,
+        Optional<ChangePlan> changes,
+        Set<Member> existing,
+        Optional<Duration> ttl,
+        Optional<String> problem) {
     /** Returns one line for each kind of change. The problem is left to the log. */
     public String text() {
         String members = changes.map(plan -> line("register", plan.register(), "")
                         + line("deregister", plan.deregister(), "")
-                        + line("hold back", plan.heldBack(), ": " + plan.holdReason()))
+                        + line("hold back", plan.heldBack(), ": " + plan.holdReason())
+                        + line("keep", existing, ": " + LoadBalancerView.EXISTING))
                 .orElse("");
         return members
                 + ttl.map(value -> id + ": set TTL " + Durations.format(value) + "\n")
@@ -57,6 +63,9 @@ public record PlanReport(
         changes.ifPresent(plan -> {
             object.add("register", names(plan.register()));
             object.add("deregister", names(plan.deregister()));
+            if (!existing.isEmpty()) {
+                object.add("existing", names(existing));
+            }
             object.add("heldBack", names(plan.heldBack()));
             object.addProperty("holdReason", plan.holdReason());
         });

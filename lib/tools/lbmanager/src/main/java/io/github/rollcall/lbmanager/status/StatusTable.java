@@ -58,7 +58,7 @@ public final class StatusTable {
         }
         // The daemon does not read a load balancer that has neither keys nor a record, so it may have members.
         boolean isUnread = subject.members().isEmpty() && subject.summary().endsWith(LoadBalancerView.MEMBERS_UNKNOWN);
-        return isUnread ? "no keys; its next key deregisters the other members" : null;
+        return isUnread ? "no keys; its members are not managed" : null;
     }
 
     private static Row row(Status.Member member) {

@@ -25,7 +25,7 @@ public final class V2Hint {
                     .map(found -> "etcd has " + found.size() + (found.size() == 1 ? " key" : " keys") + " under "
                             + path
                             + " in its v2 API, which lbmanager does not read; before you copy them with 'lbmanager import-v2',"
-                            + " read docs/import-v2.md#migrating, because members without a key are then deregistered");
+                            + " read docs/import-v2.md#migrating");
         } catch (RollcallException e) {
             Log.of("etcd").debug("not checking for v2 keys: " + e.getMessage());
             return Optional.empty();

@@ -86,7 +86,7 @@ public final class V2Mirror {
     }
 
     /**
-     * Applies the steps of one load balancer in one transaction. A running lbmanager deregisters every member without a key, so it
+     * Applies the steps of one load balancer in one transaction. A running lbmanager acts on each change, so it
      * must never see only a part of the keys.
      *
      * <p>A group of steps has no effect if another client has changed one of its keys since they were read. The caller must

@@ -1,0 +1,196 @@
+package io.github.rollcall.lbmanager.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.lbmanager.ChangeRules;
+import io.github.rollcall.lbmanager.ChangeRules.Policy;
+import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
+import io.github.rollcall.loadbalancer.Member;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Replaces all keys of a target group again and again, beside a member that was registered by hand. Replicas are killed, stopped and
+ * cut off, responses are lost, and etcd is restored. {@code -Drollcall.seed=N} replays one seed.
+ */
+@Tag(Tier.SLOW)
+class ReplacementCampaignTest {
+    private static final String FOLDER = "alb/us-east-1/api/multiple/";
+    private static final String BY_HAND = "i-0";
+    private static final Duration WAIT = Duration.ofMinutes(10);
+
+    @Test
+    void theExistingMemberStaysAndAReplacementLeavesNoGap() {
+        Long seed = Long.getLong("rollcall.seed");
+        (seed == null ? LongStream.range(0, Tier.size(12, 200)) : LongStream.of(seed))
+                .forEach(one -> run(one, Policy.KEEP_EXISTING, WAIT));
+    }
+
+    @Test
+    void theCampaignFindsTheLossesOfTheOtherSettings() {
+        assertThatThrownBy(() -> run(0, Policy.SYNC, WAIT)).hasMessageContaining("registered by hand");
+        assertThatThrownBy(() -> run(0, Policy.KEEP_EXISTING, null)).hasMessageContaining("no release is in service");
+    }
+
+    private static void run(long seed, Policy policy, Duration switchTimeout) {
+        InProcess.Recording discardedLog = new InProcess.Recording();
+        try (discardedLog;
+                Simulation time = new Simulation(seed)) {
+            new Fleet(time, new ChangeRules(policy, 0, "100%", switchTimeout, false)).run();
+        } catch (AssertionError e) {
+            throw new AssertionError("-Drollcall.seed=" + seed + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static final class Fleet {
+        private final Simulation time;
+        private final Random random;
+        private final ChangeRules rules;
+        private final StrictAws aws;
+        private final Balancer api;
+        private final SimulatedEtcd etcd;
+        private final List<Replica> replicas = new ArrayList<>();
+        private final List<String> violations = new ArrayList<>();
+        private List<String> release = List.of();
+        private int instances;
+        private boolean mustServe;
+
+        Fleet(Simulation time, ChangeRules rules) {
+            this.time = time;
+            this.rules = rules;
+            random = time.random();
+            aws = new StrictAws(time).lag(Duration.ZERO, Duration.ofSeconds(8));
+            api = aws.targetGroup("api").with(BY_HAND).healthyAfter(Duration.ofSeconds(90));
+            etcd = new SimulatedEtcd(time);
+            etcd.hasLeases = false;
+            aws.afterEachCall(call -> check());
+            replicas.addAll(List.of(newReplica(), newReplica()));
+        }
+
+        private Replica newReplica() {
+            return new Replica(time, etcd, aws, rules, Defect.NONE, id -> {});
+        }
+
+        private void check() {
+            if (!api.state(BY_HAND).isRegistered()) {
+                violations.add("the member that was registered by hand has left at " + time.elapsed());
+            }
+            if (mustServe
+                    && api.registered().stream()
+                            .noneMatch(one -> !one.id().equals(BY_HAND) && api.state(one) == Balancer.State.HEALTHY)) {
+                violations.add("no release is in service at " + time.elapsed());
+            }
+        }
+
+        void run() {
+            time.sleep(Duration.ofSeconds(30));
+            for (int round = 0; round < 8; round++) {
+                replaceKeys(newRelease());
+                disturb();
+                if (isWaiting() && random.nextBoolean()) {
+                    replaceKeys(newRelease());
+                    disturb();
+                }
+                settle();
+                mustServe = true;
+                switch (random.nextInt(4)) {
+                    case 0 -> deleteTheLastKeys();
+                    case 1 -> restoreEtcd();
+                    default -> {}
+                }
+            }
+        }
+
+        private List<String> newRelease() {
+            return Stream.generate(() -> "i-" + ++instances).limit(2).toList();
+        }
+
+        private void replaceKeys(List<String> next) {
+            etcd.transaction(
+                    next.stream().map(FOLDER::concat).toList(),
+                    release.stream().map(FOLDER::concat).toList());
+            release = next;
+        }
+
+        private boolean isWaiting() {
+            return etcd.managed.values().stream()
+                    .anyMatch(record -> !record.retiring().isEmpty());
+        }
+
+        private void disturb() {
+            for (int i = random.nextInt(5); i >= 0; i--) {
+                time.sleep(Duration.ofMillis(random.nextInt(random.nextBoolean() ? 1_500 : 20_000)));
+                Replica victim = etcd.leader().filter(replicas::contains).orElse(replicas.get(0));
+                Duration length = Duration.ofMillis(random.nextInt(30_000));
+                switch (random.nextInt(6)) {
+                    case 0 -> replace(victim, Replica::kill);
+                    case 1 -> replace(victim, Replica::stop);
+                    case 2 -> victim.partition(length);
+                    case 3 -> aws.throttle(StrictAws.ANY, length);
+                    case 4 -> aws.loseResponse(StrictAws.ANY, 1 + random.nextInt(3));
+                    default -> victim.loseRecordResponses(length);
+                }
+            }
+        }
+
+        private void replace(Replica victim, Consumer<Replica> end) {
+            end.accept(victim);
+            replicas.set(replicas.indexOf(victim), newReplica());
+        }
+
+        private void settle() {
+            time.sleep(Duration.ofMinutes(6));
+            assertThat(violations).isEmpty();
+            assertThat(api.registered())
+                    .map(Member::id)
+                    .containsExactlyInAnyOrderElementsOf(
+                            Stream.concat(Stream.of(BY_HAND), release.stream()).toList());
+            assertThat(isWaiting()).as("a member is recorded as waiting").isFalse();
+        }
+
+        private void deleteTheLastKeys() {
+            mustServe = false;
+            replaceKeys(List.of());
+            disturb();
+            settle();
+            assertThat(etcd.managed).isEmpty();
+        }
+
+        /** The backup has the previous release's keys. The operator writes the current keys again, and then accepts the reset. */
+        private void restoreEtcd() {
+            Map<LoadBalancerId, ManagedRecord> records = Map.copyOf(etcd.managed);
+            List<String> inTheBackup = release;
+            List<String> current = newRelease();
+            replaceKeys(current);
+            settle();
+
+            etcd.isRestored = true;
+            etcd.managed.putAll(records);
+            replaceKeys(inTheBackup);
+            replicas.forEach(Replica::etcdReset);
+            disturb();
+            time.sleep(Duration.ofMinutes(6));
+            assertThat(api.registered()).map(Member::id).containsAll(current);
+
+            replaceKeys(current);
+            etcd.isRestored = false;
+            List.copyOf(replicas).forEach(replica -> replace(replica, Replica::stop));
+            settle();
+        }
+    }
+}
