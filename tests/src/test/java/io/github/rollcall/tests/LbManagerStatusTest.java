@@ -109,7 +109,8 @@ class LbManagerStatusTest extends LbManagerScene {
                                 .formatted(web, ids[1], ids[0])));
 
         etcd.put("/lbManager/elb/us-east-1/zz-missing/multiple/" + ids[1], "");
-        Run guarded = lbmanager("plan", "--json", "--max-removals", "0").run();
+        Run guarded = lbmanager("plan", "--json", "--policy=sync", "--max-removals", "0")
+                .run();
 
         assertThat(guarded.exit()).isEqualTo(78);
         assertThat(objects(guarded).get(0).get("heldBack").getAsString()).isEqualTo(ids[0]);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 public enum TargetKind {
     /** An Application or Classic Load Balancer, CoreDNS, or a load balancer whose type is unknown. */
     ORDINARY(Duration.ofSeconds(30)),
-    ROUTE53(Duration.ofSeconds(120)),
+    ROUTE53(Duration.ofMinutes(2)),
     NETWORK_LOAD_BALANCER(Duration.ofSeconds(150));
 
     private final Duration linger;
