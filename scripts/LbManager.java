@@ -182,7 +182,7 @@ class LbManager extends Tool {
                 "70:internal error",
                 "77, 78:access denied; invalid configuration"
             },
-            footer = "  lbmanager announce alb/us-east-1/api/multiple --linger 30s --leave-on spot,scale-in")
+            footer = "  lbmanager announce alb/us-east-1/api/multiple --linger 30s")
     static class Announce extends Subcommand {
         @Parameters(
                 paramLabel = "KEY",
@@ -214,6 +214,7 @@ class LbManager extends Tool {
 
         @Override
         public Integer call() {
+            Announcer.useDefaultNotices(key, keys, balancers, leave, hooks);
             if (check.isRequested() || dryRun) {
                 return new ManagerCheck(check, keys, balancers).announce(key, waits, leave, hooks);
             }

@@ -11,6 +11,7 @@ import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.aws.ScalingGroup;
 import io.github.rollcall.harness.aws.ScalingInstance;
 import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.tool.Durations;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -168,9 +169,7 @@ class EtcdPresenceDrainTest extends EtcdPresenceScene {
     void theStatusInSystemdFollowsANotice() {
         labelled(web);
         try (NotifySocket systemd = new NotifySocket(folder)) {
-            closed(tool("--leave-on", "spot")
-                    .env("NOTIFY_SOCKET", systemd.path().toString())
-                    .start());
+            closed(tool().env("NOTIFY_SOCKET", systemd.path().toString()).start());
             awaitStatus(systemd, "published: ");
 
             metadata.spotNotice("hibernate", Instant.now().plusSeconds(120));
@@ -179,6 +178,65 @@ class EtcdPresenceDrainTest extends EtcdPresenceScene {
             metadata.without(MetadataServer.SPOT);
             awaitStatus(systemd, "published: ");
         }
+    }
+
+    @Test
+    void aDaemonThatAnnouncesThisInstanceFollowsNoticesWithoutAnOption() {
+        labelled(web);
+        Run run = closed(tool().start()).says("ready");
+
+        metadata.spotNotice("terminate", Instant.now().plusSeconds(120));
+
+        run.says("out of service");
+        assertThat(etcd().all(path + "/")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--interval 1m", "--announce --instance-id i-1", "--dns a.test --host-ip 10.0.1.7"})
+    void aDaemonThatNeedsNoMetadataServiceReadsNoNotice(String options) {
+        closed(etcdPresence("--all", "--label", own)
+                        .args(options.split(" "))
+                        .on(metadata)
+                        .start())
+                .says("ready");
+
+        assertThat(metadata.requests(MetadataServer.SPOT)).isZero();
+    }
+
+    /** The shipped unit reads the linger from the status. Only a process can be ended during its linger. */
+    @Test
+    void inTheShippedUnitTheLingerFollowsTheTargets() {
+        aws.targetGroup("api").protocol("TCP");
+        try (NotifySocket systemd = new NotifySocket(folder)) {
+            ToolRunner.Run run = closed(process(
+                            "--all", "--label", own, "--announce", "--config-path", path, "--termination-hook", "drain")
+                    .on(metadata)
+                    .aws(aws.url())
+                    .env("ROLLCALL_HANDOVER_FILE", folder.resolve("handover").toString())
+                    .env("NOTIFY_SOCKET", systemd.path().toString())
+                    .start());
+            awaitLinger(systemd, 0);
+
+            container(
+                    web + "-dns",
+                    "-p",
+                    "80",
+                    "--label",
+                    own,
+                    "--label",
+                    "rollcall.announce=route53/us-east-1/Z1/a.test/multiple");
+            awaitLinger(systemd, 120);
+
+            labelled(web);
+            awaitLinger(systemd, 150);
+
+            run.signal("TERM").says("lingering for=" + Durations.format(Duration.ofSeconds(150)));
+        }
+    }
+
+    private static void awaitLinger(NotifySocket systemd, int seconds) {
+        await().untilAsserted(() ->
+                assertThat(systemd.said()).last().asString().endsWith("; ttl=60s linger=" + seconds + "s"));
     }
 
     private static void awaitStatus(NotifySocket systemd, String start) {

@@ -265,7 +265,7 @@ class EtcdPresenceTest extends EtcdPresenceScene {
                     .start());
             await().until(() -> systemd.said().contains("READY=1"));
             assertThat(etcd().all(root + "/")).isEqualTo(keys(web, "80"));
-            assertThat(systemd.said()).contains("STATUS=published: " + web);
+            assertThat(systemd.said()).contains("STATUS=published: " + web + "; ttl=60s linger=0s");
             assertThat(http(run, "/readyz").statusCode()).isEqualTo(200);
             assertThat(http(run, "/metrics").body())
                     .contains("rollcall_container_published{container=\"" + web + "\"} 1.0")

@@ -2,6 +2,9 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.lifecycle.internal.TargetKind;
+import io.github.rollcall.membership.internal.KeyLinger;
+import io.github.rollcall.tool.internal.KeyStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("etcd-presence")
 @Tag("lbmanager")
 class UnitHandoverTest {
-    private static final String OPTIONS = "--ttl 20s --linger 30s";
+    /** The tool reports these times, and has no option for them. */
+    private static final String STATUS = KeyStatus.of("announced a", Duration.ofSeconds(20), Duration.ofSeconds(30));
 
     @TempDir
     private Path folder;
@@ -45,7 +50,8 @@ class UnitHandoverTest {
         host.prepare(
                 "tool " + options,
                 "own Job=1 restart running, own Type=notify, own TimeoutStopUSec=3min, followed ActiveState=active,"
-                        + " own After=basic.target app.service " + followed + "," + scene);
+                        + " own After=basic.target app.service " + followed + ", own StatusText=" + STATUS + ","
+                        + scene);
         return host;
     }
 
@@ -84,7 +90,7 @@ class UnitHandoverTest {
         "rollcall-drain-a1 Start=FAIL"
     })
     void aRestartOfTheUnitAloneKeepsTheKeys(String scene) throws IOException {
-        for (StandInHost host : bothUnits(OPTIONS, scene)) {
+        for (StandInHost host : bothUnits("", scene)) {
             assertHandsOver(host);
         }
     }
@@ -110,14 +116,29 @@ class UnitHandoverTest {
             own StatusText=absent: spot         | the instance has a notice
             """)
     void anyOtherStopWithdrawsTheKeys(String scene, String reason) throws IOException {
-        for (StandInHost host : bothUnits(OPTIONS, scene)) {
+        for (StandInHost host : bothUnits("", scene)) {
             assertWithdraws(host, reason);
         }
     }
 
     @Test
+    void theOptionsOfAProcessThatReportsNoTimesMustFitIntoTheStopTimeout() throws IOException {
+        for (StandInHost host : bothUnits("--ttl 2m --linger 1m", "own StatusText=announced a")) {
+            assertWithdraws(host, "TimeoutStopSec= does not exceed 182 seconds");
+        }
+    }
+
+    @Test
+    void theScriptKnowsTheLongestDefaultLinger() throws IOException {
+        long longest = KeyLinger.byTarget().of(Stream.of(TargetKind.values())).toSeconds();
+
+        assertThat(UnitFile.scriptsOf("lbmanager").values())
+                .anyMatch(script -> script.contains("\nlongest_default_linger=" + longest + "\n"));
+    }
+
+    @Test
     void aStopCommandOfADropInPreventsTheHandover() throws IOException {
-        for (StandInHost host : bothUnits(OPTIONS, "")) {
+        for (StandInHost host : bothUnits("", "")) {
             host.addStopCommand("true");
 
             assertWithdraws(host, "a drop-in has added ExecStop=");
@@ -126,14 +147,28 @@ class UnitHandoverTest {
 
     @Test
     void onlyTheAnnouncerNeedsAnActiveService() throws IOException {
-        assertWithdraws(announcer(OPTIONS, "followed ActiveState=failed"), "");
-        assertHandsOver(presence(OPTIONS, "followed ActiveState=failed"));
+        assertWithdraws(announcer("", "followed ActiveState=failed"), "");
+        assertHandsOver(presence("", "followed ActiveState=failed"));
     }
 
     @ParameterizedTest
-    @CsvSource({"--ttl 20s, 22", "--linger 30s --ttl 20s, 52", "--ttl=2m --linger=5s --wait, 127"})
-    void theTemporaryUnitCoversTheTtlAndTheLinger(String options, int seconds) throws IOException {
-        for (StandInHost host : bothUnits(options, "")) {
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            # options               | status                                 | stop timeout | seconds
+            ''                      | published: a; ttl=20s linger=0s        | 180s         | 22
+            ''                      | announced a; ttl=15s linger=150s       | 180s         | 167
+            --ttl 1m --linger 1m    | announced a; ttl=120s linger=5s        | 180s         | 127
+            # A process of 0.19.0 reports no times.
+            --ttl 20s               | published: a                           | 180s         | 172
+            --linger 30s --ttl 20s  | announced a                            | 90s          | 89
+            --ttl=2m --linger=200s  | announced a                            | 400s         | 322
+            --ttl 20s               | a; ttl=$(false)s linger=1s             | 180s         | 172
+            """)
+    void theTemporaryUnitCoversTheTtlAndTheLinger(String options, String status, String timeout, int seconds)
+            throws IOException {
+        for (StandInHost host : bothUnits(options, "own StatusText=" + status + ", own TimeoutStopUSec=" + timeout)) {
             Instant before = Instant.now().minusSeconds(1);
 
             assertHandsOver(host);
@@ -154,7 +189,7 @@ class UnitHandoverTest {
     @ParameterizedTest
     @CsvSource({"temporary Expired=yes", "followed ActiveState=failed"})
     void theTemporaryUnitRunsWhileTheOldKeysCanGetTraffic(String end) throws IOException {
-        for (StandInHost host : bothUnits(OPTIONS, "then then then " + end)) {
+        for (StandInHost host : bothUnits("", "then then then " + end)) {
             assertHandsOver(host);
             prolongOldKeys(host);
 
@@ -166,7 +201,7 @@ class UnitHandoverTest {
 
     @Test
     void nothingWaitsAfterTheNextProcessIsReady() throws IOException {
-        for (StandInHost host : bothUnits(OPTIONS, "")) {
+        for (StandInHost host : bothUnits("", "")) {
             assertHandsOver(host);
             assertThat(host.file().words("ExecStartPost"))
                     .containsExactly("-+/bin/rm", "-f", "/run/rollcall-handover-%n");
@@ -192,7 +227,7 @@ class UnitHandoverTest {
             1        | own Job=2 stop running then own Job=3 start waiting
             """)
     void aStopDuringAHandoverWaitsForTheOldKeys(int pauses, String scene) throws IOException {
-        for (StandInHost host : bothUnits(OPTIONS, scene)) {
+        for (StandInHost host : bothUnits("", scene)) {
             prolongOldKeys(host);
 
             host.run(host.lastScript("ExecStopPost"));

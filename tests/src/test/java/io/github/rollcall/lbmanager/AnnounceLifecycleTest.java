@@ -4,13 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.harness.AwsProxy;
+import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.NotifySocket;
 import io.github.rollcall.harness.ToolRun;
+import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.aws.StandInAutoScaling;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.tool.Durations;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,8 +44,7 @@ class AnnounceLifecycleTest extends LbManagerFixture {
 
     @Test
     void aNoticeWithdrawsTheKeyUntilItEnds() throws Exception {
-        InProcess.Run run =
-                start(announce("--leave-on", "spot", "--http", http)).says(": ready");
+        InProcess.Run run = start(announce("--http", http)).says(": ready");
 
         metadata.spotNotice("hibernate", Instant.now().plusSeconds(120));
         run.says("withdrawn reason=spot");
@@ -57,21 +65,81 @@ class AnnounceLifecycleTest extends LbManagerFixture {
         metadata.targetState("Warmed:Stopped");
         long revision = etcd.revision();
 
-        InProcess.Run run =
-                start(announce("--leave-on", "scale-in", "--linger", "1h")).says("not announcing");
+        InProcess.Run run = start(announce("--linger", "1h")).says("not announcing");
 
         assertThat(run.signal("TERM").exit()).isZero();
         assertThat(etcd.revision()).isEqualTo(revision);
     }
 
-    @Test
-    void aNoticeIsIgnoredWithoutTheOption() {
+    @ParameterizedTest
+    @CsvSource({"'', --leave-on=none", "'', --instance-id=i-2", "/i-2, --ttl=15s"})
+    void noNoticeIsReadIfTheyAreOffOrTheInstanceIsNamed(String member, String option) {
         metadata.spotNotice("terminate", Instant.now().plusSeconds(120));
 
-        start(announce()).says(": ready");
+        start(lbmanager("announce", key + member, option).on(metadata)).says(": ready");
 
         assertThat(keys()).hasSize(1);
         assertThat(metadata.requests(MetadataServer.SPOT)).isZero();
+    }
+
+    @Test
+    void anInstanceThatIsDetachedAtTheStartIsAnnounced() {
+        metadata.targetState("Detached");
+
+        start(announce()).says("stays in service").says(": ready");
+
+        assertThat(keys()).hasSize(1);
+    }
+
+    @Test
+    void theCheckOfTheDefaultNoticesNeedsNoGroup() {
+        metadata.without(MetadataServer.TARGET_STATE);
+
+        assertThat(CheckReport.of(announce("--check", "--json").run())
+                        .row("notice scale-in")
+                        .result())
+                .isEqualTo("ok");
+        assertThat(CheckReport.of(announce("--check", "--json", "--leave-on", "scale-in")
+                                .run())
+                        .row("notice scale-in")
+                        .result())
+                .isEqualTo("warning");
+    }
+
+    /** This is the command of the shipped unit. Only a process can be ended during its linger. */
+    @ParameterizedTest
+    @CsvSource({
+        "alb/us-east-1/tcp, --ttl=15s, 30",
+        "alb/us-east-1/tcp, --wait, 150",
+        "alb/us-east-1/tcp, --termination-hook=drain, 150",
+        "route53/us-east-1/Z1/a.test, --ttl=15s, 120",
+        "route53/us-east-1/Z1/a.test, --linger=200s, 200"
+    })
+    void inTheShippedUnitTheTargetDecidesTheLinger(String target, String option, int seconds, @TempDir Path folder) {
+        try (StrictAws strict = StrictAws.inRealTime().withoutLimits();
+                NotifySocket systemd = new NotifySocket(folder)) {
+            strict.group("web")
+                    .terminationHook("drain", Duration.ofHours(1))
+                    .instance(id)
+                    .on(metadata);
+            strict.targetGroup("tcp")
+                    .protocol("TCP")
+                    .healthyAfter(Duration.ZERO)
+                    .register(new Member(id, 8080));
+            try (ToolRunner.Run run = ToolRunner.withoutJbang("LbManager")
+                    .aws(strict.url())
+                    .on(metadata)
+                    .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
+                    .env("ROLLCALL_HANDOVER_FILE", folder.resolve("handover").toString())
+                    .env("NOTIFY_SOCKET", systemd.path().toString())
+                    .args("announce", target + "/multiple", "--linger", "", option)
+                    .start()) {
+                await().untilAsserted(() ->
+                        assertThat(systemd.said()).last().asString().endsWith("; ttl=15s linger=" + seconds + "s"));
+
+                run.signal("TERM").says("lingering for=" + Durations.format(Duration.ofSeconds(seconds)));
+            }
+        }
     }
 
     @Test

@@ -377,8 +377,10 @@ class UnitMistakesTest implements Systemd {
         "lbmanager, --ha, 5,"
     })
     void aShortStopTimeoutIsAWarning(String tool, String arguments, int seconds, String suggested) {
-        StopTimeCheck check =
-                new StopTimeCheck(new ToolDefaults(new CommandLine(InProcess.tool(tool)).getCommandSpec()), arguments);
+        StopTimeCheck check = new StopTimeCheck(
+                new ToolDefaults(new CommandLine(InProcess.tool(tool)).getCommandSpec()),
+                ExampleUnits.of("own.service", ""),
+                arguments);
 
         assertThat(check.against(Duration.ofSeconds(seconds)).stream())
                 .hasSize(suggested == null ? 0 : 1)
@@ -386,6 +388,42 @@ class UnitMistakesTest implements Systemd {
                     assertThat(finding.result()).hasToString("warning");
                     assertThat(finding.remedy()).contains("TimeoutStopSec=" + suggested);
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "etcd-presence, --announce, published: a; ttl=60s linger=120s, 160s",
+        "etcd-presence, --announce --linger 5s, published: a; ttl=60s linger=120s,",
+        "etcd-presence, --announce, '',",
+        "lbmanager, announce KEY --linger  --leave-on spot, announced KEY; ttl=15s linger=150s, 170s",
+        "lbmanager, announce KEY --linger  --leave-on spot --linger 2m, announced KEY; ttl=15s linger=30s, 140s"
+    })
+    void theStopTimeoutMustCoverTheLingerThatTheDaemonHasChosen(
+            String tool, String arguments, String status, String suggested) {
+        shown.put("own.service", Map.of("StatusText", status));
+        StopTimeCheck check = new StopTimeCheck(
+                new ToolDefaults(new CommandLine(InProcess.tool(tool)).getCommandSpec()),
+                unit("own.service"),
+                arguments);
+
+        assertThat(check.against(Duration.ofSeconds(90)).stream())
+                .hasSize(suggested == null ? 0 : 1)
+                .allSatisfy(finding -> assertThat(finding.remedy()).contains("TimeoutStopSec=" + suggested));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "etcd-presence.service, --all --announce, true",
+        "etcd-presence.service, --all --dns a.test, true",
+        "etcd-presence.service, --all --announce --linger 0, false",
+        "etcd-presence.service, --all, false",
+        "own.service, --all --announce, false"
+    })
+    void theShippedUnitLingersForTargetsWithoutAnOption(String unit, String arguments, boolean lingers) {
+        ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("etcd-presence")).getCommandSpec());
+
+        assertThat(new StopTimeCheck(tool, unit(unit), arguments).lingersForContainers())
+                .isEqualTo(lingers);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.github.rollcall.containers.discovery.DrainingName;
 import io.github.rollcall.containers.replica.Replica;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
@@ -259,18 +260,30 @@ class DeploymentSimulationTest {
         List<String> steps = new ArrayList<>();
         host.atEachStep = steps::add;
 
-        Report report = host.check("no-target");
+        Report report = host.check("no-target linger=30");
 
         assertThat(report.exit()).isZero();
         assertThat(steps).containsOnly("read", "preview");
         assertThat(host.names()).containsExactly("api-1", "api-2", "api-3");
         assertThat(report.table()).contains("give --linger 150s", "longer than --linger 30s are cut off");
-        assertDeploys("no-target", 0, 4, 5);
+        assertDeploys("no-target linger=30", 0, 4, 5);
         assertThat(report.rows())
                 .filteredOn(row -> row.finding().result() == Finding.Result.WARNING)
                 .hasSize(4)
                 .allSatisfy(row -> assertThat(host.log.contains(row.finding().detail()))
                         .isNotEqualTo(row.check().equals("deregistration delay")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HTTP, '', 30", "TCP, '', 150", "TCP, linger=40, 40", "TCP, unverified=api, 30"})
+    void theTargetDecidesTheLinger(String protocol, String options, int seconds) {
+        host.aws.ipTargetGroup("api").protocol(protocol);
+
+        assertThat(host.deploy(options)).as(host.log).isZero();
+
+        assertThat(host.log)
+                .containsPattern("these replicas .*; waiting " + Durations.format(Duration.ofSeconds(seconds)) + "\\b");
+        assertThat(host.log.contains("give --linger")).isEqualTo(options.startsWith("linger"));
     }
 
     @Test

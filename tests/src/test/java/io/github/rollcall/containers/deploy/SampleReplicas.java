@@ -10,6 +10,7 @@ import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.membership.internal.KeyLinger;
 import io.github.rollcall.membership.internal.MemberReading;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -140,7 +141,10 @@ final class SampleReplicas {
                 values.apply("replicas").map(Integer::valueOf).findFirst(),
                 Set.copyOf(words),
                 Duration.ofSeconds(30),
-                Duration.ofSeconds(30),
+                values.apply("linger")
+                        .map(seconds -> KeyLinger.fixed(Duration.ofSeconds(Long.parseLong(seconds))))
+                        .findFirst()
+                        .orElseGet(KeyLinger::byTarget),
                 Duration.ofMinutes(
                         values.apply("minutes").map(Long::valueOf).findFirst().orElse(5L)));
     }

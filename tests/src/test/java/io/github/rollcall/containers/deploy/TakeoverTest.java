@@ -165,12 +165,19 @@ class TakeoverTest {
         assertThat(departures("21200-21299")).isEmpty();
         try (Simulation time = new Simulation(1);
                 StrictAws aws = new StrictAws(time)) {
-            LingerRule rule =
-                    new LingerRule(new AwsMemberSource(aws.clients("deploy", 0)), SampleReplicas.request(null));
+            AwsMemberSource source = new AwsMemberSource(aws.clients("deploy", 0));
+            List<Announcement> departing = departures(null);
+            LingerRule chosen = new LingerRule(source, SampleReplicas.request(null), departing);
+            LingerRule given = new LingerRule(source, SampleReplicas.request("linger=30"), departing);
 
-            assertThat(departures(null)).singleElement().satisfies(member -> assertThat(
-                            rule.lateRequests(member).orElseThrow().sentence())
-                    .endsWith("give --linger 120s"));
+            assertThat(new LingerRule(source, SampleReplicas.request(null), List.of()).linger())
+                    .hasSeconds(30);
+            assertThat(chosen.linger()).hasSeconds(120);
+            assertThat(given.linger()).hasSeconds(30);
+            assertThat(departing).singleElement().satisfies(member -> {
+                assertThat(chosen.lateRequests(member)).isEmpty();
+                assertThat(given.lateRequests(member).orElseThrow().sentence()).endsWith("give --linger 120s");
+            });
         }
     }
 

@@ -13,10 +13,12 @@ import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.MemberKey;
 import io.github.rollcall.membership.internal.AwsMemberSource;
+import io.github.rollcall.membership.internal.KeyLinger;
 import io.github.rollcall.membership.internal.KeyObserver;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.ExitCode;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -30,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HostTrafficTest {
     private static final Duration LINGER = ofSeconds(20);
     private static final Duration TTL = ofMinutes(5);
-    private static final Listing WITHHELD = new Listing(Set.of(), Optional.empty(), false);
+    private static final Listing WITHHELD = new Listing(Set.of(), Optional.empty(), false, false);
 
     private final Simulation simulation = new Simulation(1);
     private final StrictAws aws = new StrictAws(simulation);
@@ -41,6 +43,7 @@ class HostTrafficTest {
             .terminationHook("drain", ofHours(1))
             .instance("i-1");
 
+    private KeyLinger linger = KeyLinger.fixed(LINGER);
     private HostTraffic traffic;
     private SimulatedPresence.Run run;
     private boolean isInSync = true;
@@ -56,7 +59,7 @@ class HostTrafficTest {
     private void start(String hooks) {
         run = new SimulatedPresence(simulation, aws, hooks).startOther(instance, (lifecycle, process) -> {
             traffic = new HostTraffic(
-                    new Draining(lifecycle, Optional.empty(), hooks.contains("join"), LINGER, ofMinutes(10), TTL),
+                    new Draining(lifecycle, Optional.empty(), hooks.contains("join"), linger, ofMinutes(10), TTL),
                     this::newObserver,
                     () -> isInSync,
                     () -> {
@@ -73,7 +76,8 @@ class HostTrafficTest {
 
     private KeyObserver newObserver() {
         observers++;
-        return new KeyObserver(new AwsMemberSource(aws.clients("i-1", 2)), (kind, name) -> Optional.empty());
+        return new KeyObserver(
+                linger.learningFrom(new AwsMemberSource(aws.clients("i-1", 2))), (kind, name) -> Optional.empty());
     }
 
     private static Set<MemberKey> members(Integer... ports) {
@@ -83,7 +87,7 @@ class HostTrafficTest {
     }
 
     private void publish(Integer... ports) {
-        traffic.published(new Listing(members(ports), Optional.of(members(ports)), true));
+        traffic.published(new Listing(members(ports), Optional.of(members(ports)), true, false));
     }
 
     private void confirm() {
@@ -135,7 +139,7 @@ class HostTrafficTest {
         api.register(new Member("i-1", 80));
         publish(80);
         instance.terminate();
-        traffic.published(new Listing(members(80), Optional.empty(), false));
+        traffic.published(new Listing(members(80), Optional.empty(), false, false));
         assertThat(completesAHookWithin(ofMinutes(3))).isFalse();
 
         api.deregister(new Member("i-1", 80));
@@ -190,7 +194,7 @@ class HostTrafficTest {
     @CsvSource({"true, true", "true, false", "false, true"})
     void aStopLingersOnlyForPublishedKeysAndFailsWithoutAConfirmation(boolean wasPublished, boolean isConfirmed) {
         start("--leave-on spot");
-        traffic.published(new Listing(Set.of(), Optional.empty(), wasPublished));
+        traffic.published(new Listing(Set.of(), Optional.empty(), wasPublished, false));
         isInSync = isConfirmed;
 
         run.stop();
@@ -202,6 +206,43 @@ class HostTrafficTest {
         simulation.sleep(ofSeconds(5));
         assertThat(run.exitCode()).isEqualTo(isConfirmed ? ExitCode.OK : ExitCode.TEMPORARY);
         assertThat(closings).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            textBlock =
+                    """
+            # targets,  CoreDNS, protocol, options,                  seconds
+            '',         false,   HTTP,     --leave-on spot,          0
+            '',         true,    HTTP,     --leave-on spot,          30
+            alb,        false,   HTTP,     --termination-hook drain, 30
+            alb,        false,   TCP,      --leave-on spot,          30
+            alb,        false,   TCP,      --termination-hook drain, 150
+            alb,        false,   TCP,      --launch-hook join,       150
+            alb route53, true,   HTTP,     --leave-on spot,          120
+            """)
+    void withoutAnOptionAStopLingersForTheSlowestKnownTarget(
+            String targets, boolean hasDns, String protocol, String options, long seconds) {
+        api.protocol(protocol);
+        linger = KeyLinger.byTarget();
+        Map<String, String> keys = Map.of(
+                "alb", "alb/us-east-1/api/multiple/i-1:80", "route53", "route53/us-east-1/Z1/a.test/multiple/10.0.0.1");
+        Set<MemberKey> members = keys.keySet().stream()
+                .filter(targets::contains)
+                .map(keys::get)
+                .map(MemberKey::parse)
+                .collect(Collectors.toSet());
+        start(options);
+        traffic.published(new Listing(members, Optional.of(members), true, hasDns));
+        simulation.sleep(ofSeconds(10));
+        Duration stop = simulation.elapsed();
+
+        run.stop();
+
+        assertThat(simulation.runUntil(() -> run.exitCode() != null, ofMinutes(10)))
+                .isTrue();
+        assertThat(simulation.elapsed().minus(stop).toSeconds()).isBetween(seconds, seconds + 1);
+        assertThat(run.exitCode()).isZero();
     }
 
     @ParameterizedTest

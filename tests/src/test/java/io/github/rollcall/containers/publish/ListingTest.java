@@ -59,7 +59,7 @@ class ListingTest {
         Listing listing = Listing.of(
                 List.of(announcing("a", 1).withheld("unhealthy")), List.of(), true, (container, key) -> false);
 
-        assertThat(listing).isEqualTo(new Listing(Set.of(member(1)), Optional.empty(), false));
+        assertThat(listing).isEqualTo(new Listing(Set.of(member(1)), Optional.empty(), false, false));
     }
 
     @Test
@@ -69,7 +69,8 @@ class ListingTest {
         Listing listing = Listing.of(
                 List.of(old, announcing("b", 2)), List.of(), true, (container, key) -> container.equals(old));
 
-        assertThat(listing).isEqualTo(new Listing(Set.of(member(1), member(2)), Optional.of(Set.of(member(2))), true));
+        assertThat(listing)
+                .isEqualTo(new Listing(Set.of(member(1), member(2)), Optional.of(Set.of(member(2))), true, false));
     }
 
     @ParameterizedTest

@@ -81,6 +81,26 @@ class HandoverBootTest extends BootScene {
         assertThat(checkUnit().checks()).extracting(CheckReport.Row::check).doesNotContain("current keys");
     }
 
+    @Test
+    void withoutOptionsAnInterruptedHandoverAllowsForTheTarget() throws IOException {
+        boot("KEY=route53/us-east-1/Z1/app.example.com/multiple\n");
+        beginHandover();
+
+        guest.sh("systemctl --no-block stop app");
+
+        guest.eventually("the unit waits", () -> journal().contains("the restart was interrupted"));
+        assertThat(secondsOfTheDrain())
+                .as("the default TTL, the linger of Route 53, and the margin")
+                .isBetween(136L, 138L);
+        assertThat(guest.sh("systemctl is-active app")).isEqualTo("active\n");
+        guest.sh(LET_THE_KEYS_EXPIRE + "; systemctl stop app");
+    }
+
+    private long secondsOfTheDrain() {
+        return Long.parseLong(
+                guest.sh("echo $(($(stat -c '%Y - %Z' " + MARK + ")))").strip());
+    }
+
     private CheckReport checkUnit() {
         return CheckReport.of(guest.run("lbmanager --json --check-unit " + UNIT));
     }
@@ -132,8 +152,7 @@ class HandoverBootTest extends BootScene {
         guest.sh("systemctl --no-block start lbmanager");
         guest.sh("echo OPTIONS=--wiat >> /etc/default/lbmanager-announce-app");
         assertThat(guest.run("systemctl restart " + UNIT).exit()).isNotZero();
-        assertThat(Long.parseLong(
-                        guest.sh("echo $(($(stat -c '%Y - %Z' " + MARK + ")))").strip()))
+        assertThat(secondsOfTheDrain())
                 .as("the seconds of --ttl and --linger, and the margin")
                 .isBetween(1802L, 1804L);
 
@@ -175,6 +194,10 @@ class HandoverBootTest extends BootScene {
     }
 
     private void boot() throws IOException {
+        boot("LINGER=1s\nOPTIONS=--ttl 30m\nKEY=elb/us-east-1/web/multiple\n");
+    }
+
+    private void boot(String settings) throws IOException {
         etcd = closedAfterwards(EtcdServer.start());
         watcher = closedAfterwards(EtcdWatcher.of(etcd, KEYS));
         vpc.expose(etcd.url(), 2379);
@@ -192,7 +215,7 @@ class HandoverBootTest extends BootScene {
                 .write("/etc/systemd/system/" + UNIT + ".service.d/test.conf", DROP_IN)
                 .write(
                         "/etc/default/lbmanager-announce-app",
-                        "ETCDCTL_ENDPOINTS=http://etcd.example.com:2379\nLINGER=1s\nOPTIONS=--ttl 30m\nKEY=elb/us-east-1/web/multiple\n")
+                        "ETCDCTL_ENDPOINTS=http://etcd.example.com:2379\n" + settings)
                 .boot()
                 .sh("chmod 755 /usr/local/bin/*; systemctl enable --now " + UNIT);
     }

@@ -143,7 +143,7 @@ class UnitRemediesBootTest extends WebScene {
         guest.program("/usr/local/bin/docker", "#!/bin/sh\n[ \"$*\" != 'compose up' ] || exec sleep infinity\n")
                 .write(
                         "/etc/default/etcd-presence",
-                        "PRESENCE=--all --host-ip 192.0.2.10 --dns a.test --linger 30s\nLEAVE_ON=none\n")
+                        "PRESENCE=--all --host-ip 192.0.2.10 --dns a.test\nLEAVE_ON=none\n")
                 .write(
                         "/etc/systemd/system/shop.service",
                         """

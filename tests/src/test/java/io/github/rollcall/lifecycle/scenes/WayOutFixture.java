@@ -24,6 +24,7 @@ import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.MemberKey;
 import io.github.rollcall.membership.internal.AwsMemberSource;
+import io.github.rollcall.membership.internal.KeyLinger;
 import io.github.rollcall.membership.internal.KeyObserver;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.script.Registration;
@@ -234,7 +235,11 @@ final class WayOutFixture implements AutoCloseable {
         AnnouncedKey key =
                 new AnnouncedKey("/lb", key(), (deleted, confirmed) -> registry.lease(named.equals("api"), confirmed));
         AnnounceWaits waits = new AnnounceWaits(
-                AnnounceWaits.ReadyWhen.KEY_WRITTEN, AnnounceWaits.LaunchHook.NONE, TTL, TIMEOUT, LINGER);
+                AnnounceWaits.ReadyWhen.KEY_WRITTEN,
+                AnnounceWaits.LaunchHook.NONE,
+                TTL,
+                TIMEOUT,
+                KeyLinger.fixed(LINGER));
         return new AnnounceDaemon(
                         key,
                         Optional.empty(),
@@ -253,7 +258,7 @@ final class WayOutFixture implements AutoCloseable {
         AnnouncedKey.Storage keys =
                 registry.lease(named.equals("api"), () -> traffic.get().wake());
         traffic.set(new HostTraffic(
-                new Draining(lifecycle, Optional.empty(), false, LINGER, TIMEOUT, TTL),
+                new Draining(lifecycle, Optional.empty(), false, KeyLinger.fixed(LINGER), TIMEOUT, TTL),
                 this::observer,
                 keys::isInSync,
                 keys::close,
@@ -264,7 +269,7 @@ final class WayOutFixture implements AutoCloseable {
                 boolean isPresent = lifecycle.presence() instanceof Presence.Present;
                 Set<MemberKey> members = Set.of(MemberKey.parse(key()));
                 keys.setDesired(isPresent ? Map.of(key(), "") : Map.of());
-                traffic.get().published(new Listing(members, Optional.of(members), isPresent));
+                traffic.get().published(new Listing(members, Optional.of(members), isPresent, false));
             }
         });
         return traffic.get().run(Monitoring.none());

@@ -76,6 +76,11 @@ class KeyRouteTest {
         public Optional<Set<MemberKey>> members() {
             return members;
         }
+
+        @Override
+        public Duration linger() {
+            return Duration.ZERO;
+        }
     }
 
     private final class Aws implements MemberSource {

@@ -1,6 +1,7 @@
 package io.github.rollcall.check.internal;
 
 import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.internal.KeyStatus;
 import io.github.rollcall.tool.internal.ToolDefaults;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ final class StopTimeCheck {
     private static final Duration MARGIN = Duration.ofSeconds(10);
 
     private final ToolDefaults tool;
+    private final LoadedUnit unit;
     private final List<String> words;
     private final boolean hasCommand;
 
@@ -26,7 +28,8 @@ final class StopTimeCheck {
      *
      * @param commandLine the tool's arguments, with the values of the unit's variables
      */
-    StopTimeCheck(ToolDefaults tool, String commandLine) {
+    StopTimeCheck(ToolDefaults tool, LoadedUnit unit, String commandLine) {
+        this.unit = unit;
         this.tool = tool;
         this.hasCommand = commandLine.contains(" -- ");
         this.words = Stream.of(commandLine.split("[\\s=]+"))
@@ -64,9 +67,23 @@ final class StopTimeCheck {
 
     /** Returns true if the tool needs the host's containers to keep running after it has withdrawn them. */
     boolean lingersForContainers() {
-        return tool.name().equals("etcd-presence")
-                && !exitsByItself()
-                && !value("--linger").isZero();
+        if (!tool.name().equals("etcd-presence") || exitsByItself()) {
+            return false;
+        }
+        return given("--linger").isPresent()
+                ? !value("--linger").isZero()
+                : sets("ROLLCALL_HANDOVER_FILE=") && (words.contains("--announce") || words.contains("--dns"));
+    }
+
+    private boolean sets(String assignment) {
+        return unit.strings("Environment").stream().anyMatch(variable -> variable.startsWith(assignment));
+    }
+
+    /** The default depends on the targets, so only a running daemon knows it. */
+    private Duration lingerOfKeys() {
+        return given("--linger").isPresent()
+                ? value("--linger")
+                : KeyStatus.linger(unit.text("StatusText")).orElse(Duration.ZERO);
     }
 
     private boolean exitsByItself() {
@@ -80,20 +97,22 @@ final class StopTimeCheck {
         return switch (tool.name()) {
             case "elb-presence" ->
                 value("--stop-timeout").plus(value("--drain-timeout")).plus(value("--linger"));
-            case "etcd-presence" -> value("--stop-timeout").plus(value("--linger"));
-            case "lbmanager" -> words.contains("announce") ? KEY_DELETION.plus(value("--linger")) : Duration.ZERO;
+            case "etcd-presence" -> value("--stop-timeout").plus(lingerOfKeys());
+            case "lbmanager" -> words.contains("announce") ? KEY_DELETION.plus(lingerOfKeys()) : Duration.ZERO;
             default -> Duration.ZERO;
         };
     }
 
+    /** An empty value leaves no word, so the next option follows. */
+    private Optional<String> given(String option) {
+        int index = words.lastIndexOf(option);
+        return words.stream().skip(index + 1L).findFirst().filter(word -> index >= 0 && !word.startsWith("--"));
+    }
+
     private Duration value(String option) {
         try {
-            return words.stream()
-                    .dropWhile(word -> !word.equals(option))
-                    .skip(1)
-                    .findFirst()
-                    // An empty value leaves no word, so the next option follows.
-                    .flatMap(word -> word.startsWith("--") ? tool.ifEmpty(option) : Optional.of(word))
+            return given(option)
+                    .or(() -> tool.ifEmpty(option).filter(any -> words.contains(option)))
                     .or(() -> tool.ifAbsent(option))
                     .map(Durations::parse)
                     .orElse(Duration.ZERO);

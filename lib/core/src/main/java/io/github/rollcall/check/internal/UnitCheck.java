@@ -296,7 +296,7 @@ public final class UnitCheck {
                 .flatMap(command -> UnitCommand.withEcho(unit.name(), command, tool.name()).stream())
                 .map(echo -> runner.run(newCopy().run(echo), Redirect.DISCARD))
                 .filter(output -> output.exit() == 0)
-                .map(output -> new StopTimeCheck(tool, output.text()))
+                .map(output -> new StopTimeCheck(tool, unit, output.text()))
                 .toList();
     }
 

@@ -6,6 +6,7 @@ import io.github.rollcall.containers.discovery.Discovery;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.membership.MemberClass;
+import io.github.rollcall.membership.internal.KeyLinger;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.Printable;
@@ -68,8 +69,8 @@ public final class DeployOptions extends OptionGroup {
             names = "--linger",
             paramLabel = "DURATION",
             description =
-                    "How long a deregistered replica keeps running (default: 30s). A Network Load Balancer needs 150s, and Route 53 needs 120s.")
-    private Duration linger = Duration.ofSeconds(30);
+                    "How long a deregistered replica keeps running (default: 30s, or 120s for Route 53, or 150s for a Network Load Balancer).")
+    private @Nullable Duration linger;
 
     @Option(
             names = "--timeout",
@@ -161,7 +162,7 @@ public final class DeployOptions extends OptionGroup {
                 chosenFiles,
                 // In an unverified target, the overlap must also cover the registration and the first health check.
                 overlap != null ? overlap : Duration.ofSeconds(unverified.isEmpty() ? 30 : 60),
-                linger,
+                linger == null ? KeyLinger.byTarget() : KeyLinger.fixed(linger),
                 timeout);
     }
 

@@ -2,11 +2,15 @@ package io.github.rollcall.containers;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
+import io.github.rollcall.containers.discovery.Discovery;
+import io.github.rollcall.containers.discovery.HostLookup;
 import io.github.rollcall.containers.publish.Draining;
+import io.github.rollcall.containers.watch.PresenceOptions;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.lifecycle.Lifecycle;
+import io.github.rollcall.membership.internal.KeyLinger;
 import io.github.rollcall.tool.OptionGroup;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +25,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * The options that decide how long etcd-presence waits for the traffic to end after it has withdrawn all containers. Use it
- * as a {@code @Mixin}. All of it is off by default. The script must depend on the AWS SDK's modules for Auto Scaling, both kinds of
+ * as a {@code @Mixin}. The script must depend on the AWS SDK's modules for Auto Scaling, both kinds of
  * load balancers and Route 53, which are loaded only if a hook is named.
  */
 @NullMarked
@@ -34,8 +38,9 @@ public final class DrainOptions extends OptionGroup {
     @Option(
             names = "--linger",
             paramLabel = "DURATION",
-            description = "Keep running this long after withdrawing all containers, while requests still arrive.")
-    private Duration linger = Duration.ZERO;
+            description =
+                    "Keep running this long after withdrawing all containers, while requests still arrive (default: 0, or up to 150s in the shipped unit).")
+    private @Nullable Duration linger;
 
     @Option(
             names = "--drain-timeout",
@@ -65,6 +70,13 @@ public final class DrainOptions extends OptionGroup {
         return this;
     }
 
+    /** Applies the default of {@code --leave-on} if the daemon takes its instance from the metadata service. */
+    void useDefaultNotices(IdentityOptions identity, Discovery discovery, PresenceOptions options) {
+        if (hooks.isEnabled() || HostLookup.needsIdentity(discovery, Optional.ofNullable(options.hostIp()))) {
+            leave.useDaemonDefault(identity);
+        }
+    }
+
     /**
      * Returns the validated options. It makes no request yet.
      *
@@ -80,7 +92,12 @@ public final class DrainOptions extends OptionGroup {
         Lifecycle lifecycle = clients.isPresent() ? hooks.lifecycle(leave, identity, clients.get()) : leave.lifecycle();
         check(timeout == null || lifecycle.hasTerminationHook(), "--drain-timeout requires --termination-hook");
         return new Draining(
-                lifecycle, clients, hooks.hasLaunchHook(), linger, timeout == null ? DEFAULT_TIMEOUT : timeout, ttl);
+                lifecycle,
+                clients,
+                hooks.hasLaunchHook(),
+                KeyLinger.ofDaemon(Optional.ofNullable(linger), environment()),
+                timeout == null ? DEFAULT_TIMEOUT : timeout,
+                ttl);
     }
 
     /** A user's tool can have its own {@code --profile}. */

@@ -32,6 +32,7 @@ import io.github.rollcall.etcd.internal.EtcdChecks;
 import io.github.rollcall.lifecycle.Reason;
 import io.github.rollcall.lifecycle.internal.HookChecks;
 import io.github.rollcall.lifecycle.internal.NoticeChecks;
+import io.github.rollcall.lifecycle.internal.TargetKind;
 import io.github.rollcall.loadbalancer.internal.DrainLimits;
 import io.github.rollcall.membership.internal.CurrentKeysCheck;
 import io.github.rollcall.membership.internal.CurrentKeysCheck.Expected;
@@ -78,6 +79,7 @@ public final class EtcdPresenceCheck {
         this.optionWarnings = discovery.warnings();
         this.identity = identity;
         this.drain = drain;
+        drain.useDefaultNotices(identity, this.discovery, options);
         this.draining = drain.draining(identity, options.ttl);
     }
 
@@ -259,8 +261,9 @@ public final class EtcdPresenceCheck {
                             .terminationHook()
                             .map(hook -> new DrainLimits(
                                     draining.timeout(),
-                                    draining.linger(),
-                                    drain.leave().reasons().contains(Reason.SPOT))));
+                                    draining.linger().of(Stream.of(TargetKind.ORDINARY)),
+                                    drain.leave().isGiven()
+                                            && drain.leave().reasons().contains(Reason.SPOT))));
         }
     }
 }

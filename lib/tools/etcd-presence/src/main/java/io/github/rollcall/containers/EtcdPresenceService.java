@@ -39,7 +39,9 @@ import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
+import io.github.rollcall.tool.internal.KeyStatus;
 import io.github.rollcall.tool.internal.Timeline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -86,6 +88,8 @@ public final class EtcdPresenceService implements Monitored {
     /** The value is what systemd was last told. It is empty until the service is ready. */
     private Optional<Presence> reported = Optional.empty();
 
+    private Duration reportedLinger = Duration.ZERO;
+
     /**
      * Creates the service. It makes no request yet.
      *
@@ -100,13 +104,14 @@ public final class EtcdPresenceService implements Monitored {
             DrainOptions drain,
             Monitoring monitoring,
             Shutdown shutdown) {
-        Draining draining = drain.draining(identity, options.ttl);
         options.check();
         this.docker = docker;
         this.etcd = etcd;
         this.options = options;
         this.discovery = discovery.discovery();
         this.instance = identity::instance;
+        drain.useDefaultNotices(identity, this.discovery, options);
+        Draining draining = drain.draining(identity, options.ttl);
         this.lifecycle = draining.lifecycle();
         this.monitoring = monitoring;
         this.shutdown = shutdown;
@@ -131,19 +136,21 @@ public final class EtcdPresenceService implements Monitored {
                 shutdown,
                 Timeline.system());
         report = new ContainerReport(publisher, watcher, lifecycle, this.discovery);
+        draining.linger().onChange(this::updateReadiness);
     }
 
     /** Holds the references to the AWS SDK, so that it is loaded only for a hook. */
     private static final class Observers {
         static KeyObserver create(Draining draining, EtcdConnection etcd, Discovery discovery) {
             return new KeyObserver(
-                    new AwsMemberSource(draining.aws().orElseThrow()),
+                    draining.linger()
+                            .learningFrom(new AwsMemberSource(draining.aws().orElseThrow())),
                     DnsChangeLog.in(etcd, discovery.announcePath().orElseThrow().toString()));
         }
     }
 
     /**
-     * Publishes until a stop is requested, withdraws all keys, lingers if that is configured, and closes the connection to etcd.
+     * Publishes until a stop is requested, withdraws all keys, lingers, and closes the connection to etcd.
      *
      * @return the exit code
      */
@@ -295,22 +302,28 @@ public final class EtcdPresenceService implements Monitored {
     /**
      * Tells systemd that the service has started. A lifecycle notice does not delay this, because the boot must finish. The status
      * follows the notices, because the shipped unit must not hand the keys over during a departure.
+     * It also follows the linger, for which a handover must allow.
      */
     private synchronized void updateReadiness() {
         Presence presence = lifecycle.presence();
         boolean isLeaving = reported.isPresent() && presence instanceof Presence.Absent && !shutdown.isRequested();
-        if (!reported.equals(Optional.of(presence)) && (isLeaving || notWorkingBecause() == null)) {
+        Duration linger = traffic.linger();
+        boolean isDue = reported.equals(Optional.of(presence))
+                ? !linger.equals(reportedLinger) && !shutdown.isRequested()
+                : isLeaving || notWorkingBecause() == null;
+        if (isDue) {
             List<String> published = publisher.publishedNames();
             String names = published.isEmpty() ? "nothing yet" : String.join(", ", published);
             if (reported.isEmpty()) {
                 LOG.info("ready", "published", names);
             }
             reported = Optional.of(presence);
+            reportedLinger = linger;
             // systemd ignores a message of more than 4 KiB.
             monitoring.ready(
                     presence instanceof Presence.Absent notice
                             ? notice.describe()
-                            : "published: %.1000s".formatted(names));
+                            : KeyStatus.of("published: %.1000s".formatted(names), options.ttl, linger));
         }
     }
 

@@ -16,6 +16,7 @@ import io.github.rollcall.membership.MemberKey;
 import io.github.rollcall.membership.internal.AddressRecords;
 import io.github.rollcall.membership.internal.DnsChangeLog;
 import io.github.rollcall.membership.internal.KeyHandover;
+import io.github.rollcall.membership.internal.KeyLinger;
 import io.github.rollcall.membership.internal.KeyObserver;
 import io.github.rollcall.membership.internal.Propagation;
 import io.github.rollcall.process.Metrics;
@@ -27,7 +28,9 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.Timeline;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -84,9 +87,7 @@ public final class Announcer implements Monitored {
      * @throws IllegalArgumentException if the key is malformed. The message says why.
      */
     public static String withMember(String text, Supplier<InstanceIdentity> instance) {
-        // The prefix of a zone ID adds a segment, which must not be taken for a member.
-        boolean hasZonePrefix = text.startsWith("route53/") && text.contains("/hostedzone/");
-        if (MemberKey.hasMember(text) && !hasZonePrefix) {
+        if (namesMember(text)) {
             MemberKey.parse(text);
             return text;
         }
@@ -100,6 +101,27 @@ public final class Announcer implements Monitored {
                     "this instance's address is not known: add it to KEY, or use --private-ip");
         }
         return text + "/" + balancer.parseMember(member);
+    }
+
+    private static boolean namesMember(String text) {
+        // The prefix of a zone ID adds a segment, which must not be taken for a member.
+        boolean hasZonePrefix = text.startsWith("route53/") && text.contains("/hostedzone/");
+        return MemberKey.hasMember(text) && !hasZonePrefix;
+    }
+
+    /**
+     * Applies the default of {@code --leave-on} if the command takes its instance from the metadata service. It does so for a key without
+     * a member, and for a hook.
+     */
+    public static void useDefaultNotices(
+            String argument,
+            ManagerOptions.Keys keys,
+            ManagerOptions.LoadBalancers balancers,
+            LeaveOptions leave,
+            HookOptions hooks) {
+        if (hooks.isEnabled() || !namesMember(keys.relative(argument.strip()))) {
+            leave.useDaemonDefault(balancers.identity());
+        }
     }
 
     /**
@@ -133,19 +155,22 @@ public final class Announcer implements Monitored {
         MemberKey key = MemberKey.parse(text);
         LoadBalancerId id = LoadBalancerId.of(key.balancer());
         Log log = Log.of(text);
+        AnnounceWaits chosen = waits(waits, launchHook);
+        Duration linger = chosen.linger().of(key.balancer());
         if (id.kind() == LoadBalancerId.Kind.ROUTE53
-                && !waits.linger.isZero()
-                && waits.linger.compareTo(Propagation.USUAL_TIME) <= 0) {
+                && !linger.isZero()
+                && linger.compareTo(Propagation.USUAL_TIME) <= 0) {
             log.warn(
                     "--linger is too short for Route 53: allow 60s for the change plus the TTL of the record",
                     "linger",
-                    waits.linger);
+                    linger);
         }
         AnnounceDaemon running = new AnnounceDaemon(
                 new AnnouncedKey(etcd, configPath, text, waits.timing.ttl, waits.timing.resync),
                 KeyHandover.find(waits.variables(), etcd),
-                new KeyObserver(new ApiMemberSource(apis), DnsChangeLog.in(etcd, configPath)),
-                waits(waits, launchHook),
+                new KeyObserver(
+                        chosen.linger().learningFrom(new ApiMemberSource(apis)), DnsChangeLog.in(etcd, configPath)),
+                chosen,
                 lifecycle,
                 shutdown,
                 monitoring,
@@ -164,7 +189,7 @@ public final class Announcer implements Monitored {
                 launchHook,
                 options.timing.ttl,
                 options.drainTimeout,
-                options.linger);
+                KeyLinger.ofDaemon(Optional.ofNullable(options.linger), options.variables()));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.github.rollcall.lbmanager.replica.EtcdRestoreGuard;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.OptionGroup;
+import io.github.rollcall.tool.internal.EmptyIsAbsent;
 import io.github.rollcall.tool.internal.StateFolders;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -232,8 +233,11 @@ public final class ManagerOptions {
         @Option(
                 names = "--linger",
                 paramLabel = "DURATION",
-                description = "Keep running this long after deleting the key, while requests still arrive.")
-        Duration linger = Duration.ZERO;
+                preprocessor = EmptyIsAbsent.class,
+                description =
+                        "Keep running this long after deleting the key, while requests still arrive (default: 0, or"
+                                + " 30s to 150s in the shipped unit).")
+        Duration linger;
 
         @Option(
                 names = "--drain-timeout",

@@ -16,15 +16,22 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class KeyHandover {
+    private static final String FILE_VARIABLE = "ROLLCALL_HANDOVER_FILE";
+
     private final EtcdConnection etcd;
 
     private KeyHandover(EtcdConnection etcd) {
         this.etcd = etcd;
     }
 
+    /** Returns true in the shipped units, which name the file whether it exists or not. */
+    static boolean isInShippedUnit(Map<String, String> environment) {
+        return environment.containsKey(FILE_VARIABLE);
+    }
+
     /** Returns the handover to this process. Call this before the process is ready, because the unit then deletes the file. */
     public static Optional<KeyHandover> find(Map<String, String> environment, EtcdConnection etcd) {
-        return Optional.ofNullable(environment.get("ROLLCALL_HANDOVER_FILE"))
+        return Optional.ofNullable(environment.get(FILE_VARIABLE))
                 .filter(path -> new File(path).isFile())
                 .map(path -> new KeyHandover(etcd));
     }

@@ -36,6 +36,9 @@ public final class KeyRoute implements Route {
 
         /** Returns all keys that may have a member in a load balancer, or nothing while they are unknown. */
         Optional<Set<MemberKey>> members();
+
+        /** Returns how long the tool keeps running after the keys are deleted. */
+        Duration linger();
     }
 
     private final Keys keys;
@@ -115,6 +118,11 @@ public final class KeyRoute implements Route {
     @Override
     public boolean hadTraffic() {
         return keys.werePublished();
+    }
+
+    @Override
+    public Duration linger() {
+        return keys.linger();
     }
 
     @Override

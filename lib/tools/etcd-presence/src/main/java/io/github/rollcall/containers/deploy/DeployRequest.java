@@ -1,5 +1,6 @@
 package io.github.rollcall.containers.deploy;
 
+import io.github.rollcall.membership.internal.KeyLinger;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -20,5 +21,5 @@ public record DeployRequest(
         Optional<Integer> replicas,
         Set<String> chosenFiles,
         Duration overlap,
-        Duration linger,
+        KeyLinger linger,
         Duration timeout) {}

@@ -2,6 +2,7 @@ package io.github.rollcall.containers.deploy;
 
 import static java.util.function.Predicate.not;
 
+import io.github.rollcall.containers.discovery.Announcement;
 import io.github.rollcall.containers.discovery.DrainingName;
 import io.github.rollcall.containers.replica.Replica;
 import io.github.rollcall.tool.ExitCode;
@@ -114,14 +115,18 @@ public final class Deployment {
         if (going.isEmpty()) {
             return;
         }
-        boolean isVerified = service.isVerified(going)
-                || (service.request().adopt() && service.isVerified(service.select(handover::isStaying)));
+        List<Replica> staying = service.select(handover::isStaying);
+        boolean isVerified = service.isVerified(going) || (service.request().adopt() && service.isVerified(staying));
+        List<Announcement> departing = new HandoverRule(
+                        going, staying, handover.plan().aws())
+                .departingMembers()
+                .toList();
         wait.until(
                 () -> {
                     HandoverRule now = observe(handover);
                     return handover.guard(now).and(now.deregistration());
                 },
-                handover.linger(),
+                handover.hold(service.lingerFor(departing).linger()),
                 isVerified ? "these replicas are deregistered" : "these replicas can still get requests");
         wait.requireNoSignal();
         going.forEach(replica -> log.info("removing", "replica", DrainingName.original(replica.name())));

@@ -79,7 +79,7 @@ public final class DeploymentCheck {
                             ? Finding.ok("exists, and its members can be read")
                             : Finding.notChecked("was not read in AWS"));
         }
-        LingerRule linger = new LingerRule(service.aws(), service.request());
+        LingerRule linger = service.lingerFor(plan.departures());
         for (Announcement member : plan.departures()) {
             if (member.member().balancer().type() != BalancerType.ROUTE53) {
                 add(DELAY, linger.openRequests(member));

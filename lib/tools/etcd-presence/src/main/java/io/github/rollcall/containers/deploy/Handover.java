@@ -16,7 +16,10 @@ sealed interface Handover {
     /** Tells whether the staying replicas can do without the going replicas. */
     Clearance guard(HandoverRule now);
 
-    Duration linger();
+    DeploymentPlan plan();
+
+    /** Returns how long the going replicas keep running after they are deregistered. */
+    Duration hold(Duration linger);
 
     /**
      * The old replicas go, and the new replicas stay.
@@ -40,8 +43,8 @@ sealed interface Handover {
         }
 
         @Override
-        public Duration linger() {
-            return plan.request().linger();
+        public Duration hold(Duration linger) {
+            return linger;
         }
 
         Clearance replacement(HandoverRule now) {
@@ -68,8 +71,8 @@ sealed interface Handover {
 
         /** A lagging response can show a new replica as absent although it has just been registered. */
         @Override
-        public Duration linger() {
-            return plan.request().linger().plus(TrafficRule.VISIBLE_WITHIN);
+        public Duration hold(Duration linger) {
+            return linger.plus(TrafficRule.VISIBLE_WITHIN);
         }
     }
 }

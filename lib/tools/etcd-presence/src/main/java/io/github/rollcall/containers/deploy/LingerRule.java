@@ -2,37 +2,45 @@ package io.github.rollcall.containers.deploy;
 
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.containers.discovery.Announcement;
+import io.github.rollcall.lifecycle.internal.TargetKind;
 import io.github.rollcall.loadbalancer.LoadBalancer;
-import io.github.rollcall.loadbalancer.internal.NetworkGroups;
-import io.github.rollcall.membership.BalancerType;
 import io.github.rollcall.membership.internal.MemberSource;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Compares {@code --linger} with the target of a member that goes away. A failed read never stops a deployment. */
+/**
+ * Chooses the linger for the members that go away, and compares it with their targets. A failed read never stops a deployment.
+ *
+ * @param departing the members whose targets the deployment has read, unless they are unverified
+ */
 @NullMarked
-record LingerRule(MemberSource aws, DeployRequest request) {
-    /** These are the values of docs/lifecycle.md. */
-    private static final Duration NETWORK_LOAD_BALANCER = Duration.ofSeconds(150);
+record LingerRule(MemberSource aws, DeployRequest request, List<Announcement> departing) {
+    /** Returns {@code --linger}, or the default of the slowest target. A replica without a target can still have DNS records. */
+    Duration linger() {
+        return request.linger()
+                .of(Stream.concat(
+                        Stream.of(TargetKind.ORDINARY), departing.stream().map(this::kindOf)));
+    }
 
-    private static final Duration ROUTE53 = Duration.ofMinutes(2);
-
-    /** Returns a warning if new requests can arrive after the linger. */
+    /** Returns a warning if {@code --linger} is so short that new requests can arrive after it. */
     Optional<Objection> lateRequests(Announcement member) {
-        boolean isRecord = member.member().balancer().type() == BalancerType.ROUTE53;
-        Duration recommended = isRecord ? ROUTE53 : NETWORK_LOAD_BALANCER;
-        if (request.linger().compareTo(recommended) >= 0 || !(isRecord || isNetworkGroup(member))) {
+        TargetKind kind = kindOf(member);
+        if (kind == TargetKind.ORDINARY || linger().compareTo(kind.linger()) >= 0) {
             return Optional.empty();
         }
         return Optional.of(Objection.warning(
                 "linger",
                 member.balancerName()
-                        + (isRecord ? " can be cached by clients" : " can send new connections to an old replica")
-                        + " for longer than " + linger(),
-                "give --linger " + recommended.toSeconds() + "s"));
+                        + (kind == TargetKind.ROUTE53
+                                ? " can be cached by clients"
+                                : " can send new connections to an old replica")
+                        + " for longer than " + describeLinger(),
+                "give --linger " + kind.linger().toSeconds() + "s"));
     }
 
     /** Tells whether the linger cuts off requests that the load balancer would let finish. */
@@ -50,19 +58,15 @@ record LingerRule(MemberSource aws, DeployRequest request) {
 
     private Finding compare(String target, Duration delay) {
         String subject = "the delay of " + target + " is " + Durations.format(delay);
-        return delay.compareTo(request.linger()) <= 0
-                ? Finding.ok(subject + ", which fits into " + linger())
+        return delay.compareTo(linger()) <= 0
+                ? Finding.ok(subject + ", which fits into " + describeLinger())
                 : Finding.warning(
-                        subject + ", but requests that take longer than " + linger() + " are cut off",
+                        subject + ", but requests that take longer than " + describeLinger() + " are cut off",
                         "if the service has such requests, raise --linger");
     }
 
-    private boolean isNetworkGroup(Announcement member) {
-        try {
-            return find(member).filter(NetworkGroups::includes).isPresent();
-        } catch (RollcallException e) {
-            return false;
-        }
+    private TargetKind kindOf(Announcement member) {
+        return request.linger().kindOf(member.member().balancer());
     }
 
     private Optional<LoadBalancer> find(Announcement member) {
@@ -71,7 +75,7 @@ record LingerRule(MemberSource aws, DeployRequest request) {
                 : aws.find(member.member().balancer());
     }
 
-    private String linger() {
-        return "--linger " + Durations.format(request.linger());
+    private String describeLinger() {
+        return "--linger " + Durations.format(linger());
     }
 }

@@ -83,7 +83,7 @@ final class Preparation {
             throw DeploymentPlan.refused("the release was refused, and no replica was started or stopped", "");
         }
         plan.warnings().forEach(objections);
-        LingerRule linger = new LingerRule(service.aws(), service.request());
+        LingerRule linger = service.lingerFor(plan.departures());
         plan.departures().forEach(member -> linger.lateRequests(member).ifPresent(objections));
         warnOfClients(!Replica.members(plan.old()).isEmpty());
         service.waiting().requireNoSignal();

@@ -14,6 +14,11 @@ import org.jspecify.annotations.NullMarked;
 /** The service that one command deploys or checks. Each method reads Docker and AWS again. */
 @NullMarked
 public record Service(ServiceHost host, MemberSource aws, DeployRequest request, StepWait waiting) {
+    /** The linger learns the kinds of the targets from the deployment's own reads. */
+    public Service {
+        aws = request.linger().learningFrom(aws);
+    }
+
     Log log() {
         return waiting.log();
     }
@@ -34,6 +39,10 @@ public record Service(ServiceHost host, MemberSource aws, DeployRequest request,
         Stream<Announcement> members = HandoverRule.membersToRead(going, staying)
                 .filter(member -> !request.unverified().contains(member.balancerName()));
         return new HandoverRule(going, staying, MemberStates.read(aws, members));
+    }
+
+    LingerRule lingerFor(List<Announcement> departing) {
+        return new LingerRule(aws, request, departing);
     }
 
     /** Returns true if at least one target of these replicas is read in AWS. */

@@ -2,6 +2,7 @@ package io.github.rollcall.containers.publish;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.lifecycle.Lifecycle;
+import io.github.rollcall.membership.internal.KeyLinger;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -18,6 +19,6 @@ public record Draining(
         Lifecycle lifecycle,
         Optional<AwsClients> aws,
         boolean hasLaunchHook,
-        Duration linger,
+        KeyLinger linger,
         Duration timeout,
         Duration ttl) {}

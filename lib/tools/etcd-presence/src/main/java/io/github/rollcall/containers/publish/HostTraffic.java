@@ -17,6 +17,7 @@ import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
 import io.github.rollcall.tool.internal.Timeline;
 import io.github.rollcall.tool.internal.Wakeup;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -71,7 +72,7 @@ public final class HostTraffic implements Participant, KeyRoute.Keys {
         this.shutdown = shutdown;
         this.wakeup = new Wakeup(timeline);
         this.sequence = new ServiceSequence(
-                lifecycle, LeavePolicy.ofKeys(settings.timeout(), settings.linger()), shutdown, wakeup, LOG);
+                lifecycle, LeavePolicy.ofKeys(settings.timeout(), Duration.ZERO), shutdown, wakeup, LOG);
     }
 
     /** Starts to follow the notices, and runs {@code publish} whenever the presence changes. */
@@ -149,7 +150,7 @@ public final class HostTraffic implements Participant, KeyRoute.Keys {
     @Override
     public void noticed(Presence.Absent notice) {
         if (wasPublished) {
-            lifecycle.warnIfLate(settings.linger(), "see docs/lifecycle.md#choosing-the-timeouts");
+            lifecycle.warnIfLate(linger(), "see docs/lifecycle.md#choosing-the-timeouts");
         }
     }
 
@@ -177,6 +178,11 @@ public final class HostTraffic implements Participant, KeyRoute.Keys {
     @Override
     public Optional<Set<MemberKey>> members() {
         return listing.map(Listing::all);
+    }
+
+    @Override
+    public Duration linger() {
+        return settings.linger().of(listing.stream().flatMap(last -> last.targets(settings.linger())));
     }
 
     @Override

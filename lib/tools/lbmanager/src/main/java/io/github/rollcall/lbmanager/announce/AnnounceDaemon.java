@@ -16,8 +16,10 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
+import io.github.rollcall.tool.internal.KeyStatus;
 import io.github.rollcall.tool.internal.Timeline;
 import io.github.rollcall.tool.internal.Wakeup;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -82,7 +84,8 @@ public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
             }
             wakeup.wake();
         });
-        LeavePolicy policy = LeavePolicy.ofKeys(waits.drainTimeout(), waits.linger());
+        waits.linger().onChange(this::reportIfReady);
+        LeavePolicy policy = LeavePolicy.ofKeys(waits.drainTimeout(), Duration.ZERO);
         ServiceSequence sequence = new ServiceSequence(lifecycle, policy, shutdown, wakeup, log);
         sequence.watchNotices(this, () -> {});
         return sequence.runDaemon(this, monitoring);
@@ -106,13 +109,33 @@ public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
         }
         readyFor = Optional.of(period);
         log.info("ready");
-        monitoring.ready("announced " + key.text());
+        reportIfReady();
         if (waits.launchHook() == AnnounceWaits.LaunchHook.WAITING && observer.awaitInService(member, period)) {
             isInService.accept(true);
         }
         if (lifecycle.hasTerminationHook()) {
             observer.findBalancers(() -> member, period);
         }
+    }
+
+    /** The lock keeps this status from replacing that of a notice, under which the unit must not hand the key over. */
+    private synchronized void reportIfReady() {
+        if (isReady()) {
+            monitoring.ready(KeyStatus.of("announced " + key.text(), waits.ttl(), linger()));
+        }
+    }
+
+    private synchronized void report(Presence.Absent notice) {
+        monitoring.ready(notice.describe());
+    }
+
+    private boolean isReady() {
+        return readyFor.filter(period -> !period.isOver()).isPresent();
+    }
+
+    @Override
+    public Duration linger() {
+        return waits.linger().of(member.iterator().next().balancer());
     }
 
     @Override
@@ -122,9 +145,9 @@ public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
             handover.get().withdraw(Set.of(key.etcdKey()));
         }
         // A unit of Type=notify must finish starting, for example in a warm pool.
-        monitoring.ready(notice.describe());
+        report(notice);
         if (wasPublished) {
-            lifecycle.warnIfLate(waits.linger(), "see docs/lifecycle.md#choosing-the-timeouts");
+            lifecycle.warnIfLate(linger(), "see docs/lifecycle.md#choosing-the-timeouts");
         } else {
             log.info("not announcing", "reason", notice.reason());
         }
@@ -199,6 +222,6 @@ public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
         if (absence != null) {
             return absence;
         }
-        return readyFor.filter(period -> !period.isOver()).isPresent() ? key.notInSyncBecause() : "not in service yet";
+        return isReady() ? key.notInSyncBecause() : "not in service yet";
     }
 }

@@ -179,7 +179,7 @@ public final class AnnounceCheck {
             if (needsAws()) {
                 list.add("route53:GetChange", account, clients -> Route53Checks.changeStatus(clients, id));
             }
-            list.report(id + " drain", dnsLinger());
+            list.report(id + " drain", dnsLinger(waits.linger().of(key.balancer())));
             return;
         }
         list.group(id + " target", text, (group, whole) -> {
@@ -193,8 +193,8 @@ public final class AnnounceCheck {
                     .placement(isThisHost(key, member) ? Optional.of(identity.metadata()) : Optional.empty())
                     .drain(new DrainLimits(
                             waitsForDrain ? waits.drainTimeout() : Duration.ZERO,
-                            waitsForDrain ? waits.linger() : Duration.ZERO,
-                            leave.reasons().contains(Reason.SPOT)));
+                            waitsForDrain ? waits.linger().of(key.balancer()) : Duration.ZERO,
+                            leave.isGiven() && leave.reasons().contains(Reason.SPOT)));
         });
     }
 
@@ -210,7 +210,7 @@ public final class AnnounceCheck {
         }
     }
 
-    private Finding dnsLinger() {
+    private Finding dnsLinger(Duration linger) {
         boolean waitsForDrain = hooks.terminationHook().isPresent();
         if (waitsForDrain && waits.drainTimeout().compareTo(Propagation.USUAL_TIME) <= 0) {
             return Finding.failed(
@@ -218,7 +218,7 @@ public final class AnnounceCheck {
                     "a change can take 60s, which does not fit into --drain-timeout",
                     "increase --drain-timeout");
         }
-        return waits.linger().compareTo(Propagation.USUAL_TIME) <= 0
+        return linger.compareTo(Propagation.USUAL_TIME) <= 0
                 ? Finding.warning(
                         "clients can use the address for longer than --linger",
                         "set --linger to 60s plus the TTL of the record")
