@@ -36,10 +36,7 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
                     + " SIGINT, when COMMAND exits, and while a notice selected with --leave-on applies.",
             ""
         },
-        footer = {
-            "  elb-presence --target-group api --check",
-            "  elb-presence --target-group api --drain-timeout 60s --leave-on spot,scale-in"
-        },
+        footer = {"  elb-presence --target-group api --check", "  elb-presence --target-group api -- ./server"},
         exitCodeList = {
             "0:success, or a clean stop after a signal",
             "64:unknown option or malformed value",
@@ -123,8 +120,9 @@ class ElbPresence extends Tool {
     @Parameters(
             paramLabel = "-- " + COMMAND,
             arity = "0..*",
-            description = "Run COMMAND, stay registered while it runs, and exit with its exit code. Put --check"
-                    + " and --dry-run before the command, or they become its arguments and it runs.")
+            description =
+                    "Run COMMAND in the foreground, stay registered while it runs, and exit with its exit code. Put --check"
+                            + " and --dry-run before the command, or they become its arguments and it runs.")
     private List<String> command = new ArrayList<>();
 
     public static void main(String... args) {
@@ -143,6 +141,9 @@ class ElbPresence extends Tool {
         boolean once = mode.registerOnly || mode.deregisterOnly || mode.status || dryRun;
         AwsClients clients = aws.withBotoFiles().clients(identity.metadata());
         List<Ref> refs = groupNames.stream().map(Ref::parse).toList();
+        if (mode.toCheck() == ElbPresenceCheck.Mode.DAEMON) {
+            leave.useDaemonDefault(identity);
+        }
         if (checking.isRequested()) {
             ElbPresenceCheck check = new ElbPresenceCheck(mode.toCheck(), clients, identity, timing, leave, hooks);
             return everywhere ? check.everywhere(checking) : check.named(checking, names, refs, command);

@@ -16,4 +16,3 @@
         - name: elb-presence@nginx
           settings: |
             TARGET_GROUP=web
-            OPTIONS=--take-turns

@@ -9,7 +9,7 @@ write_files:
     permissions: '0600'
     content: |
       TARGET_GROUP=web
-      OPTIONS=--launch-hook ready --termination-hook drain --take-turns
+      OPTIONS=--launch-hook ready --termination-hook drain
   # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.
   - path: /var/lib/cloud/scripts/per-boot/rollcall-elb-presence
     permissions: '0755'

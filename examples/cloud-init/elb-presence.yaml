@@ -8,7 +8,6 @@ write_files:
   - path: /etc/default/elb-presence-nginx
     permissions: '0600'
     content: |
-      OPTIONS=--take-turns
       TARGET_GROUP=web
   # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.
   - path: /var/lib/cloud/scripts/per-boot/rollcall-elb-presence

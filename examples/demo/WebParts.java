@@ -47,7 +47,7 @@ final class WebParts {
         page.text("`--check` tests a command line without changing anything. Here it finds a mistyped name:");
         commands.runFailing(first, jbang + " elb-presence --target-group apl --register-only --check", ExitCode.CONFIG);
         page.text("The tool registers the node, waits until its health checks pass, and keeps running:");
-        presence = commands.start(first, tool + " --drain-timeout 5s --leave-on spot,scale-in", "elb-presence: ready");
+        presence = commands.start(first, tool + " --drain-timeout 5s", "elb-presence: ready");
         page.table(fleet.table());
         page.text("In a script, one command registers the node, and another shows its state:");
         commands.together(nodes.subList(1, 3), tool + " --register-only");

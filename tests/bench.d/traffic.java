@@ -104,9 +104,9 @@ class TrafficBench {
         List<Contender> contenders = List.of(
                 Contender.NO_TOOL,
                 Contender.boto3(),
-                Contender.elbPresence(tool),
-                Contender.elbPresence(tool, "--soft-drain"),
-                Contender.elbPresence(tool, "--take-turns"));
+                Contender.withCommand(tool),
+                Contender.unit(tool),
+                Contender.unit(tool, "--no-take-turns"));
         boolean isRoot = "root".equals(System.getProperty("user.name"));
         if (!isRoot) {
             System.err.println("skipped, because it needs root: " + Scene.API_DOWN.title());

@@ -80,7 +80,7 @@ resource "aws_lb_target_group" "web" {
   protocol = "HTTP"
   port     = 80
 
-  # This must be shorter than --drain-timeout (60s) and than the two minutes of a Spot notice.
+  # The termination hook waits for the whole delay, so it must be shorter than --drain-timeout (60s).
   deregistration_delay = 50
 
   health_check {

@@ -172,6 +172,7 @@ class ElbPresenceCheckTest {
                                 "drain",
                                 "--termination-hook",
                                 "gone",
+                                "--no-soft-drain",
                                 "--",
                                 "/no/such/program")
                         .run());
@@ -279,7 +280,7 @@ class ElbPresenceCheckTest {
     }
 
     @Test
-    void aSoftDrainAcceptsALongDelayExceptForASpotNotice() {
+    void aSoftDrainAcceptsALongDelayUnlessItsWaitOutlastsASpotNotice() {
         api.deregistrationDelay(Duration.ofMinutes(5));
         InProcess strict = check("--target-group", "api", "--drain-timeout", "60s");
         InProcess soft = strict.args("--soft-drain");
@@ -289,7 +290,10 @@ class ElbPresenceCheckTest {
                 .asString()
                 .contains("docs/lifecycle.md#choosing-the-timeouts");
         assertThat(CheckReport.of(soft.run()).row("tg/api drain").result()).isEqualTo("ok");
-        CheckReport spot = CheckReport.of(soft.args("--leave-on", "spot").run());
+        assertThat(CheckReport.of(soft.args("--leave-on", "spot").run()).with("warning"))
+                .isEmpty();
+        CheckReport spot =
+                CheckReport.of(soft.args("--leave-on", "spot", "--linger", "1m").run());
         assertThat(spot.exit()).isZero();
         assertThat(spot.with("warning")).singleElement().asString().contains("does not fit into a Spot notice");
         assertThat(CheckReport.of(soft.args("--deregister-only").run()).with("failed"))
@@ -300,25 +304,16 @@ class ElbPresenceCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--stop-timeout=90s, 1", "--soft-drain, 0", "--drain-timeout=60s, 0", "--linger=5s, 0"})
-    void aCommandThatWouldStopUnderTrafficIsAWarning(String option, int warnings) {
-        String[] args = {"--target-group", "api", option, "--", "true"};
+    @CsvSource({"--stop-timeout=90s, 5s", "--soft-drain, 30s", "--drain-timeout=60s, 60s"})
+    void aCommandDrainsSoftly(String option, String wait) {
+        api.deregistrationDelay(Duration.ofMinutes(5));
 
-        CheckReport report = CheckReport.of(check(args).run());
-        InProcess.Run run = InProcess.script("ElbPresence")
-                .aws(iam.url())
-                .on(metadata)
-                .args(args)
-                .run();
+        CheckReport report = CheckReport.of(
+                check("--target-group", "api", option, "--", "true").run());
 
         assertThat(report.exit()).isZero();
-        assertThat(report.with("warning"))
-                .filteredOn(row -> row.check().equals("command stop"))
-                .hasSize(warnings);
-        assertThat(run.exit()).isZero();
-        assertThat(run.err().lines())
-                .filteredOn(line -> line.contains("warning: a stop signals the command"))
-                .hasSize(warnings);
+        assertThat(report.with("warning")).isEmpty();
+        assertThat(report.row("tg/api drain").detail()).contains("a stop waits " + wait);
     }
 
     @ParameterizedTest

@@ -71,13 +71,23 @@ class ElbPresenceNoticesTest extends InstanceScene {
     }
 
     @Test
-    void withoutTheOptionNoNoticeIsRead() {
-        metadata.spotNotice("terminate", deadline).targetState("Terminated");
-
+    void aDaemonLeavesOnASpotNoticeByDefault() {
         Run run = started(elbPresence("--elb", web)).says("ready");
 
+        metadata.spotNotice("terminate", deadline);
+        run.says(OUT);
+
+        assertThat(moto.members(web)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--leave-on=none", "--instance-id=ID", "--register-only"})
+    void noNoticeIsReadUnlessADaemonRepresentsThisInstance(String option) {
+        metadata.spotNotice("terminate", deadline).targetState("Terminated");
+
+        started(elbPresence("--elb", web, option.replace("ID", id))).says("registered");
+
         assertThat(moto.members(web)).containsExactly(id);
-        assertThat(run.signal("TERM").exit()).isZero();
         assertThat(metadata.requests(SPOT) + metadata.requests(TARGET_STATE)).isZero();
     }
 
@@ -124,7 +134,7 @@ class ElbPresenceNoticesTest extends InstanceScene {
         Run run = started(watching("--drain-timeout", "1m", "--linger", "1s", "--", "sh", "-c", server))
                 .says("ready");
 
-        metadata.targetState("Terminated");
+        metadata.targetState("Standby");
         run.says(OUT);
         assertThat(stopped).doesNotExist();
         aws.cut(AwsProxy.ANY, ALWAYS);

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 
 /** Stands in for the unit of a simulated daemon. The folder takes the place of the host's file system. */
@@ -16,6 +17,16 @@ record ShippedUnit(Path root) {
         tool.timing().readEnvironment(Map.of("INVOCATION_ID", INVOCATION, "STATE_DIRECTORY", root.toString()));
         tool.timing().fileSystemRoot = root;
         boot("first");
+        return tool;
+    }
+
+    /** Gives the daemon the variables of {@code elb-presence@.service}, which has started it directly. */
+    SimulatedPresence follows(SimulatedPresence tool) {
+        Map<String, String> variables = new HashMap<>(runs(tool).timing().variables());
+        variables.put("ROLLCALL_UNIT", "elb-presence@");
+        variables.put("SYSTEMD_EXEC_PID", String.valueOf(ProcessHandle.current().pid()));
+        variables.put("NOTIFY_SOCKET", root.resolve("notify").toString());
+        tool.timing().readEnvironment(variables);
         return tool;
     }
 

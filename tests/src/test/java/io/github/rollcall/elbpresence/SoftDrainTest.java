@@ -230,26 +230,22 @@ class SoftDrainTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "2, --drain-timeout 60s, 75, 80",
-        "12, --drain-timeout 60s, 75, 80",
-        "30, --drain-timeout 60s, 75, 80",
-        "12, '', 0, 32"
+    @CsvSource({"2, --drain-timeout 60s, 80", "12, --drain-timeout 60s, 80", "30, --drain-timeout 60s, 80", "12, '', 50"
     })
-    void aNoticeDuringTheStopRestoresTheOrdinaryWaits(int after, String timeout, int code, long seconds) {
-        aws.targetGroup("shared").with(PEER).deregistrationDelay(ofSeconds(15));
+    void aNoticeWithoutAHookDoesNotChangeTheStop(int after, String timeout, long seconds) {
+        aws.targetGroup("shared").with(PEER);
         Run run = serve(SOFT + ",shared --linger 20s --leave-on rebalance " + timeout);
         time.after(ofSeconds(after), this::rebalance);
 
         Exit exit = stop(run);
 
-        assertThat(exit.code()).isEqualTo(code);
+        assertThat(exit.code()).isZero();
         assertThat(exit.seconds()).isBetween(seconds, seconds + 1);
     }
 
     @Test
-    void aStopUnderANoticeIsNotSoft() {
-        Run run = serve(SOFT + " --drain-timeout 60s --leave-on rebalance");
+    void aStopUnderANoticeIsNotSoftWithATerminationHook() {
+        Run run = serve(SOFT + " --drain-timeout 60s --leave-on rebalance --termination-hook drain");
         rebalance();
         time.sleep(ofSeconds(10));
 

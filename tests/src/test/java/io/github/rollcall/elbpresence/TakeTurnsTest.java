@@ -589,7 +589,9 @@ class TakeTurnsTest {
             time.sleep(ofSeconds(Math.max(0, -after)));
         });
 
-        assertThat(secondsUntilExit()).isLessThanOrEqualTo(Math.abs(after) + 5);
+        assertThat(secondsUntilExit())
+                .as("the soft drain follows the notice")
+                .isBetween(after + 30L, Math.abs(after) + 35L);
         assertThat(api.state(ID)).isEqualTo(State.DRAINING);
     }
 

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("elb-presence")
 class UnitWatcherTest {
-    private static final String TAKE_TURNS = "--take-turns";
     private static final String OUTAGE = "state/second/.restarted-in-outage";
 
     @TempDir
@@ -90,7 +89,7 @@ class UnitWatcherTest {
             """)
     void onlyAHeldBackendIsStarted(String starts, String scene) throws IOException {
         for (WatchedHost host : bothUnits()) {
-            Result result = host.watch(TAKE_TURNS, scene);
+            Result result = host.watch(scene);
 
             assertThat(result.starts()).as(host.own()).isEqualTo(starts);
             assertThat(result.marks()).as(host.own()).isEqualTo("restart");
@@ -111,7 +110,7 @@ class UnitWatcherTest {
             """)
     void aRestartIsToldFromAFinalStop(String marks, int pauses, String starts, String scene) throws IOException {
         for (WatchedHost host : bothUnits()) {
-            assertThat(host.watch(TAKE_TURNS, scene)).as(host.own()).isEqualTo(new Result(starts, marks, pauses));
+            assertThat(host.watch(scene)).as(host.own()).isEqualTo(new Result(starts, marks, pauses));
         }
     }
 
@@ -129,7 +128,7 @@ class UnitWatcherTest {
             restart      | 1 early app | then followed Job=, app SubState=failed, app Job=
             """)
     void theFollowedServiceMustStillBeWaiting(String marks, String starts, String scene) throws IOException {
-        Result result = WatchedHost.following(folder).watch(TAKE_TURNS, scene);
+        Result result = WatchedHost.following(folder).watch(scene);
 
         assertThat(result.marks()).isEqualTo(marks);
         assertThat(result.starts()).isEqualTo(starts);
@@ -175,10 +174,13 @@ class UnitWatcherTest {
         }
     }
 
-    @Test
-    void withoutTheOptionItDoesNothing() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"a1, ''", "b2, restart"})
+    void itDoesNothingIfTheRunningDaemonTakesNoTurns(String invocation, String marks) throws IOException {
         for (WatchedHost host : bothUnits()) {
-            assertThat(host.watch("--soft-drain", "")).as(host.own()).isEqualTo(new Result("", "", 0));
+            assertThat(host.withoutTurnsIn(invocation).watch("").marks())
+                    .as(host.own())
+                    .isEqualTo(marks);
         }
     }
 }

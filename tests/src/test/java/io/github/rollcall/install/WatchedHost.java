@@ -40,9 +40,15 @@ record WatchedHost(StandInHost host) {
         return host.own();
     }
 
-    /** Runs the watcher of a turn. elb-presence has this option. */
-    Result watch(String option, String scene) throws IOException {
-        host.prepare("elb-presence " + option, HELD_BACKEND + "," + scene);
+    /** Records that elb-presence takes no turns in this run of the unit. The current run is {@code a1}. */
+    WatchedHost withoutTurnsIn(String invocation) throws IOException {
+        host.write("state/second/.takes-no-turns", invocation + "\n");
+        return this;
+    }
+
+    /** Runs the watcher of a turn. */
+    Result watch(String scene) throws IOException {
+        host.prepare("elb-presence", HELD_BACKEND + "," + scene);
         host.run(host.lastScript("ExecStop"));
         return result();
     }
@@ -50,8 +56,7 @@ record WatchedHost(StandInHost host) {
     /** Starts the unit while these files exist, and runs the watcher of the start if the unit has launched it. */
     Result watchStart(String scene, String... files) throws IOException {
         host.prepare(
-                "elb-presence --take-turns",
-                HELD_BACKEND + ", own InvocationID=a1, own SubState=start, own MainPID=42," + scene);
+                "elb-presence", HELD_BACKEND + ", own InvocationID=a1, own SubState=start, own MainPID=42," + scene);
         host.addStopCommand("/bin/true");
         for (String file : files) {
             host.write(file, "");

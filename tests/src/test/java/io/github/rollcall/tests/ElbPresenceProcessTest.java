@@ -4,6 +4,7 @@ import static io.github.rollcall.harness.AwsProxy.ALWAYS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.NotifySocket;
 import io.github.rollcall.harness.ToolRunner;
@@ -13,6 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is promised of elb-presence, where only a process can show it: signals, standard streams, a command. */
 @Order(3)
@@ -89,12 +92,12 @@ class ElbPresenceProcessTest extends ElbPresenceScene {
     void theCommandHasItsArgumentsItsLimitsAndAnEmptyInput() throws Exception {
         var file = Files.writeString(folder.resolve("body"), "a b");
 
-        Run run = process("--elb", moto.classic(), "--", "sh", "-c", "cat; ulimit -Sn; echo \"$@\"", "sh")
+        Run run = process("--elb", moto.classic(), "--", "sh", "-c", "cat; ulimit -Sn; echo \"$@\"; exit 3", "sh")
                 .args("@" + file, "@@x", "$HOME", "--elb")
                 .under("sh", "-c", "ulimit -Sn 300; exec \"$@\" <&-", "sh")
                 .run();
 
-        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.exit()).as("%s", run).isEqualTo(3);
         assertThat(run.out()).isEqualTo("300\n@" + file + " @@x $HOME --elb\n");
     }
 
@@ -113,6 +116,36 @@ class ElbPresenceProcessTest extends ElbPresenceScene {
         assertThat(run.exit()).isEqualTo(7);
         assertThat(run.out()).isEqualTo("to-stdout\nfrom-stdin\n");
         assertThat(moto.members(web)).isEmpty();
+    }
+
+    @Test
+    void aCommandThatPutsItselfInTheBackgroundIsAnError() {
+        String web = moto.classic();
+        aws.delay("DescribeInstanceHealth", AwsProxy.ALWAYS, Duration.ofMinutes(10));
+
+        Run run = process("--elb", web, "--", "sh", "-c", "true &").run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+        assertThat(run.err()).contains("it must stay in the foreground");
+        assertThat(moto.members(web)).isEmpty();
+    }
+
+    /** The original tool's policy does not allow reading the health. */
+    @ParameterizedTest
+    @CsvSource({"false, ready", "true, not authorized"})
+    void aCommandMayExitWith0IfTheInstanceMayHaveServed(boolean isReadDenied, String sign) throws Exception {
+        if (isReadDenied) {
+            aws.refuse("DescribeInstanceHealth", AwsProxy.ALWAYS);
+        }
+        var go = folder.resolve("go");
+        Run run = startedProcess(
+                "--elb", moto.classic(), "--", "sh", "-c", "until [ -e " + go + " ]; do sleep 0.05; done");
+        run.says(sign);
+        await().until(() -> !isReadDenied || aws.calls("DescribeInstanceHealth") > 2);
+
+        Files.createFile(go);
+
+        assertThat(run.exit()).as("%s", run).isZero();
     }
 
     @Test

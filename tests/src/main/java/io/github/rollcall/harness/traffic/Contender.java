@@ -9,10 +9,11 @@ import java.util.Optional;
  * A way to keep a host in its target group.
  *
  * @param daemon the program that runs beside the web server, if any. It logs {@code ": ready"} when it has registered the host.
+ * @param runsServer whether the server is the daemon's command
  */
-public record Contender(String name, Optional<ToolCommand> daemon) {
+public record Contender(String name, Optional<ToolCommand> daemon, boolean runsServer) {
     /** Only Auto Scaling and the health checks take a host out of service. */
-    public static final Contender NO_TOOL = new Contender("no tool", Optional.empty());
+    public static final Contender NO_TOOL = new Contender("no tool", Optional.empty(), false);
 
     private static final String BOTO3 =
             """
@@ -29,14 +30,22 @@ public record Contender(String name, Optional<ToolCommand> daemon) {
 
     /** Returns a script that registers the host, and on SIGTERM deregisters it and exits. */
     public static Contender boto3() {
-        return new Contender("boto3 script", Optional.of(ToolRunner.command(Servers.pythonOfMoto(), "-c", BOTO3)));
+        return new Contender(
+                "boto3 script", Optional.of(ToolRunner.command(Servers.pythonOfMoto(), "-c", BOTO3)), false);
     }
 
-    /** Returns elb-presence with the command line of {@code elb-presence@.service}, and with these {@code OPTIONS}. */
-    public static Contender elbPresence(ToolCommand tool, String... options) {
+    /** Returns elb-presence with the command line and the variable of {@code elb-presence@.service}, and with these {@code OPTIONS}. */
+    public static Contender unit(ToolCommand tool, String... options) {
         return new Contender(
-                ("elb-presence " + String.join(" ", options)).strip(),
-                Optional.of(tool.args("--drain-timeout", "60s", "--leave-on", "spot,scale-in")
-                        .args(options)));
+                ("elb-presence@ " + String.join(" ", options)).strip(),
+                Optional.of(tool.env("ROLLCALL_UNIT", "elb-presence@")
+                        .args("--drain-timeout", "60s", "--leave-on", "spot,scale-in")
+                        .args(options)),
+                false);
+    }
+
+    /** Returns elb-presence without options, outside systemd and with the server as its command. */
+    public static Contender withCommand(ToolCommand tool) {
+        return new Contender("elb-presence -- server", Optional.of(tool), true);
     }
 }

@@ -20,7 +20,7 @@ import org.awaitility.Awaitility;
 
 /**
  * An instance with a web server and a contender's daemon. As with {@code elb-presence@.service}, the daemon starts after the
- * server, and the server stops after the daemon has exited.
+ * server, and the server stops after the daemon has exited. If the server is the daemon's command, the daemon starts and stops it.
  */
 final class WebHost implements AutoCloseable {
     /** The time for which a restarting server refuses connections. */
@@ -38,6 +38,7 @@ final class WebHost implements AutoCloseable {
     private final String invocation =
             "%08x%024x".formatted(ProcessHandle.current().pid(), server.port());
     private final Path restartMark = Path.of("/run/rollcall-restart-" + invocation);
+    private final Optional<ServerCommand> serverCommand;
     private final Optional<ToolCommand> command;
     private final List<Integer> exitCodes = new CopyOnWriteArrayList<>();
     private volatile Optional<ToolRun> daemon;
@@ -48,7 +49,10 @@ final class WebHost implements AutoCloseable {
         group = aws.targetGroup(groupName).with(id);
         metadata = MetadataServer.of(id, "10.0.0." + number);
         instance = aws.group(groupName).instance(id).on(metadata);
+        serverCommand =
+                contender.runsServer() ? Optional.of(new ServerCommand(server, SERVER_RESTART)) : Optional.empty();
         command = contender.daemon().map(tool -> tool.aws(aws.url())
+                .args(serverCommand.map(ServerCommand::arguments).orElse(new String[0]))
                 .on(metadata)
                 .env("TARGET_GROUP", groupName)
                 .env("INVOCATION_ID", invocation)
@@ -73,9 +77,11 @@ final class WebHost implements AutoCloseable {
         if (!stopDaemon()) {
             Thread.sleep(PAUSE_AFTER_FAILURE.toMillis());
         }
-        server.stop();
-        requests.continueFor(SERVER_RESTART);
-        server.startAgain();
+        if (serverCommand.isEmpty()) {
+            server.stop();
+            requests.continueFor(SERVER_RESTART);
+            server.startAgain();
+        }
         daemon = command.map(ToolCommand::start);
         return this;
     }
@@ -129,7 +135,8 @@ final class WebHost implements AutoCloseable {
         Files.deleteIfExists(restartMark);
         // A daemon in this process cannot be killed. Without a delay, it exits quickly.
         group.deregistrationDelay(Duration.ZERO);
-        try (server;
+        try (ServerCommand unused = serverCommand.orElse(null);
+                server;
                 metadata) {
             daemon.ifPresent(run -> {
                 run.close();

@@ -75,9 +75,9 @@ class PresenceDaemonTest {
             TargetSet targets = new TargetSet(aws.clients(ID, 0), this::identity, Map.of(), run.host());
             targets.add(
                     List.of(), Stream.of(groups.split(" ", -1)).map(Ref::parse).toList());
-            daemon = new PresenceDaemon(targets, timing, run.shutdown(), lifecycle, monitoring, run.host());
+            daemon = new PresenceDaemon(targets, timing, List.of(), run.shutdown(), lifecycle, monitoring, run.host());
             monitor = new PresenceMonitor(daemon, lifecycle, Map.of(), run.shutdown(), targets.changes());
-            return daemon.run(List.of());
+            return daemon.run();
         });
     }
 
@@ -214,7 +214,7 @@ class PresenceDaemonTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, 0", "true, 2"})
+    @CsvSource({"false, 0", "true, 20"})
     void anInstanceInServiceIsPolledOnlyForTheStatusPage(boolean hasHttp, int reads) {
         if (hasHttp) {
             withHttp();
@@ -230,6 +230,23 @@ class PresenceDaemonTest {
         time.sleep(ofMinutes(2));
         assertThat(target().health().state()).hasToString(hasHttp ? "ABSENT" : "DRAINING");
         assertThat(daemon.activities()).singleElement().isInstanceOf(TargetRoute.class);
+    }
+
+    @Test
+    void theStatusPageShowsAChangeByAnotherClientWithinHalfAMinute() {
+        withHttp();
+        start("api", "", NOTICES);
+        time.sleep(ofMinutes(1));
+
+        api.deregister(new Member(ID, null));
+        time.sleep(ofSeconds(31));
+        assertThat(target().isInService()).isFalse();
+
+        instance.standby();
+        time.sleep(ofMinutes(5));
+        api.with(ID);
+        time.sleep(ofSeconds(31));
+        assertThat(target().health().isRegistered()).isTrue();
     }
 
     @ParameterizedTest
@@ -256,6 +273,7 @@ class PresenceDaemonTest {
         "60,  '',                 0",
         "300, '',                 1",
         "60,  --linger 100s,      1",
+        "300, --soft-drain,       0",
         "300, --drain-timeout 3m, 1"
     })
     void aDrainThatOutlastsASpotNoticeCausesOneWarning(int delay, String timing, int warnings) {

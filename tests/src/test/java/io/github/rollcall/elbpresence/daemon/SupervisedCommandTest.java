@@ -12,6 +12,7 @@ import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.ProcessEntry;
 import io.github.rollcall.tool.internal.Timeline;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,7 +152,7 @@ class SupervisedCommandTest {
     void aChildOfAForkingServerFinishesItsRequest(String launcher) throws IOException {
         int port = Ports.next();
         SupervisedCommand command = launch(launcher, FORKING_SERVER.formatted(port), Timeline.system());
-        try (Socket client = new Socket("127.0.0.1", port)) {
+        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
             await().until(() -> Files.exists(folder.resolve("requested")));
 
             assertThat(command.stop(0)).isEqualTo(143);
@@ -174,7 +175,7 @@ class SupervisedCommandTest {
                 .start();
         await().until(() -> Files.exists(folder.resolve("pid")));
         helper = launcher.children().findFirst();
-        try (Socket unused = new Socket("127.0.0.1", port)) {
+        try (Socket unused = new Socket(InetAddress.getLoopbackAddress(), port)) {
             await().until(() -> Files.exists(folder.resolve("requested")));
 
             assertThat(new Descendants(launcher).listAgain())

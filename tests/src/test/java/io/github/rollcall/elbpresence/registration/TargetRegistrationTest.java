@@ -67,7 +67,11 @@ class TargetRegistrationTest {
     private int leave() {
         TargetRoute route = new TargetRoute(target, new OtherPorts(), TargetRoute.UsedBy.DAEMON);
         return new ServiceSequence(
-                        Lifecycle.none(), timing.policy(Duration.ZERO), shutdown, new Wakeup(timeline), target.log())
+                        Lifecycle.none(),
+                        timing.ofOneStep().policy(timing.stopTimeout, Duration.ZERO, false),
+                        shutdown,
+                        new Wakeup(timeline),
+                        target.log())
                 .leaveOnce(found -> found.accept(route));
     }
 

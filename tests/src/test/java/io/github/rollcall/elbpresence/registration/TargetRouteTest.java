@@ -191,12 +191,11 @@ class TargetRouteTest {
 
     @ParameterizedTest
     @CsvSource({
-        "DAEMON_WITH_HTTP, NOTICE, ABSENT",
-        "DAEMON_WITH_HTTP, STOP,   UNKNOWN",
+        "DAEMON,           STOP,   UNKNOWN",
         "DEREGISTER_ONLY,  STOP,   DRAINING",
         "DAEMON,           NOTICE, UNKNOWN"
     })
-    void aDrainThatNothingAwaitsIsFollowedOnlyUnderANotice(UsedBy usedBy, SampleTrigger trigger, State last) {
+    void aDrainThatNothingAwaitsIsNotFollowed(UsedBy usedBy, SampleTrigger trigger, State last) {
         TargetRoute route = route("0:DRAINING 30:ABSENT", usedBy);
         otherPorts.add(target, Ref.parse("api"));
 

@@ -11,10 +11,12 @@ import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.ScriptedHealth;
 import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.internal.SystemdStop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Tests what a wait exchanges with its systemd unit, on a simulated clock. AWS is unreachable, so the turn never comes. */
 class TurnWaitTest {
@@ -89,8 +92,19 @@ class TurnWaitTest {
                 host);
         SystemdStop systemd = new SystemdStop(notifications::add, Map.of("INVOCATION_ID", "a1"), root);
         OutageMark mark = new OutageMark(Map.of(), root, host);
+        TimingOptions timing = new TimingOptions();
+        new CommandLine(timing)
+                .registerConverter(Duration.class, Durations::parse)
+                .parseArgs("--take-turns");
         TurnWait wait = new TurnWait(
-                List.of(target), new TimingOptions(), systemd, mark, Period.endless(host), host::start, text -> {});
+                List.of(target),
+                timing,
+                timing.ofDaemon(List.of()),
+                systemd,
+                mark,
+                Period.endless(host),
+                host::start,
+                text -> {});
         host.start("wait", () -> result.complete(wait.run()));
         time.sleep(ofSeconds(3));
     }

@@ -30,7 +30,7 @@ class FailedRequestsTest {
 
     @Test
     void aRestartOfOneHostLosesNothingWithElbPresence() throws Exception {
-        Contender tool = Contender.elbPresence(InProcess.script("ElbPresence"), "--soft-drain");
+        Contender tool = Contender.unit(InProcess.script("ElbPresence"), "--no-take-turns");
 
         WebFleet.Result result = WebFleet.play(Scene.RESTART_ONE, tool);
 

@@ -67,11 +67,12 @@ class FleetGuideTest extends GuideScene {
         assertThat(status()).isEqualTo(200);
     }
 
-    /** Waits until the instance is in service, and expects its daemon to have the option. */
+    /** Waits until the instance is in service, and expects its daemon to take turns. */
     private static void awaitTakingTurns(Guest guest) {
         guest.awaitActive(WebScene.UNIT);
-        assertThat(guest.sh("cat /proc/$(systemctl show --value -p MainPID " + WebScene.UNIT + ")/cmdline"))
-                .contains("--take-turns");
+        assertThat(guest.sh("ls -A /var/lib/elb-presence-nginx/; systemctl show -p Environment " + WebScene.UNIT))
+                .contains("ROLLCALL_UNIT=elb-presence@")
+                .doesNotContain(".takes-no-turns");
     }
 
     /** Waits for the next instance, and returns its guest. */

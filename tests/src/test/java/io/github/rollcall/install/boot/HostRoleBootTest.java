@@ -54,7 +54,8 @@ class HostRoleBootTest extends HostRoleScene {
         assertThat(balancer.registered()).hasSize(2);
         Client client = new Client();
 
-        assertUndone(example.replace("--take-turns", "--take-truns"), "--take-truns", version(NEXT));
+        assertUndone(
+                example.replaceFirst("( +)TARGET_GROUP=", "$1OPTIONS=--take-truns\n$0"), "--take-truns", version(NEXT));
         String mistyped = example.replace("{{ target }}", "mistyped");
         assertUndone(mistyped, "mistyped");
         assertThat(checkMode(mistyped, "--diff"))
@@ -114,7 +115,7 @@ class HostRoleBootTest extends HostRoleScene {
         assertThat(balancer.registered()).hasSize(2);
     }
 
-    /** The play has no {@code serial} and no {@code --take-turns}, so only the role keeps one host in service. */
+    /** The play has no {@code serial}, and the hosts take no turns, so only the role keeps one host in service. */
     @ParameterizedTest
     @EnumSource
     @Tag(Tier.LONG)
@@ -123,7 +124,7 @@ class HostRoleBootTest extends HostRoleScene {
         vpc.expose(closedAfterwards(EtcdServer.start()).url(), 2379);
         addWebHost();
         addWebHost();
-        String units = web() + unit("lbmanager", ETCD) + unit(TIMER, JOB);
+        String units = web("OPTIONS=--no-take-turns") + unit("lbmanager", ETCD) + unit(TIMER, JOB);
         String play = play(units);
 
         assertThat(checkMode(play)).contains("changed: [host1] => (item=lbmanager)");

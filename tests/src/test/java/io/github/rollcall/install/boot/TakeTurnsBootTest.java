@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the shipped units with {@code --take-turns} under systemd, behind a load balancer that forwards real requests. */
+/** Lets the shipped units take turns under systemd, behind a load balancer that forwards real requests. */
 @Order(1)
 class TakeTurnsBootTest extends TurnScene {
     private static final String KILL_SERVER = "kill -KILL $(systemd-cgls -l -u " + SERVER_UNIT

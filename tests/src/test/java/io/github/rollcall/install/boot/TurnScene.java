@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
-/** Hosts that run a shipped unit with {@code --take-turns}, behind a load balancer that forwards real requests. */
+/** Hosts that run a shipped unit and take turns, behind a load balancer that forwards real requests. */
 abstract class TurnScene extends BootScene {
     static final String WAITING = "waiting for its turn";
     static final String SERVER_UNIT = "server-with-presence";
@@ -110,7 +110,7 @@ abstract class TurnScene extends BootScene {
                 .write(
                         "/etc/systemd/system/" + SERVER_UNIT + ".service.d/server-take-turns.conf",
                         UnitFile.serverTakeTurns().text())
-                .write("/etc/default/elb-presence-nginx", settings + "OPTIONS=--take-turns\n")
+                .write("/etc/default/elb-presence-nginx", settings)
                 .write(
                         "/etc/default/" + SERVER_UNIT,
                         settings

@@ -29,10 +29,10 @@ class WebFaultsTest extends WebScene {
                 + delay + "\\n' >/etc/systemd/system/nginx.service.d/restart.conf; systemctl daemon-reload");
     }
 
-    /** With the recipe's option, the only host stays registered in a restart. The kill applies the change without a drain. */
+    /** By default, the only host stays registered in a restart. The kill applies the change without a drain. */
     private void stopTakingTurns() {
         String tool = mainPid(UNIT);
-        guest.sh("sed -i s/--take-turns/--soft-drain/ /etc/default/elb-presence-nginx; kill -KILL " + tool);
+        guest.sh("echo OPTIONS=--no-take-turns >>/etc/default/elb-presence-nginx; kill -KILL " + tool);
         awaitRestartOfTheTool(tool);
     }
 
@@ -152,8 +152,8 @@ class WebFaultsTest extends WebScene {
         publish("elb-presence");
         guest.write(
                         "/etc/default/server-with-presence",
-                        "ROLLCALL_DRAIN_TIMEOUT=30s\nROLLCALL_OPTIONS=--soft-drain --http 127.0.0.1:9101 --elb "
-                                + balancer + "\nSERVER=/usr/bin/python3 -m http.server --directory /srv 80\n")
+                        "ROLLCALL_DRAIN_TIMEOUT=30s\nROLLCALL_OPTIONS=--http 127.0.0.1:9101 --elb " + balancer
+                                + "\nSERVER=/usr/bin/python3 -m http.server --directory /srv 80\n")
                 .write(
                         "/etc/systemd/system/server-with-presence.service.d/state.conf",
                         "[Service]\nStateDirectory=shop\n")

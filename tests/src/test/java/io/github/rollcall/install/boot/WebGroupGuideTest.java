@@ -38,8 +38,7 @@ class WebGroupGuideTest extends GuideScene {
         grantThePolicy();
         writeTheUserData();
         assertThat(installAndCheck(instances))
-                .contains(
-                        "attached to the Auto Scaling group web, which does not use ELB", "warning: 1,", "Spot notice");
+                .contains("attached to the Auto Scaling group web, which does not use ELB", "warning: 0,");
         assertThat(nginxProcesses(instances)).isEqualTo(servers);
         assertThat(aws.calls("DeregisterTargets")).isZero();
         addTheAlarm();
@@ -86,7 +85,9 @@ class WebGroupGuideTest extends GuideScene {
         List<Integer> statuses = sendRequests();
 
         grantThePolicy();
-        guide.with("OPTIONS=--take-turns\n", guide.block(HOOK_OPTIONS).text());
+        guide.with(
+                "TARGET_GROUP=web\n",
+                "TARGET_GROUP=web\n" + guide.block(HOOK_OPTIONS).text());
         writeTheUserData();
         guide.run(workstation, "put-lifecycle-hook");
         guide.run(workstation, "modify-target-group-attributes");

@@ -80,6 +80,8 @@ class WrappedServerBootTest extends BootScene {
     }
 
     private void agreesWithSystemdAboutComments() {
+        // A soft drain would extend the stop timeout.
+        guest.sh("sed -i 's/^ROLLCALL_OPTIONS=/&--no-soft-drain /' /etc/default/server-with-presence");
         Run check = checkWith(
                 """
                 TimeoutStopSec=90

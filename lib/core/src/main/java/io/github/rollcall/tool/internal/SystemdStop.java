@@ -5,9 +5,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -68,6 +70,11 @@ public final class SystemdStop {
         return isRestart();
     }
 
+    /** Returns the ID of the unit's current run, or nothing outside systemd. */
+    public Optional<String> invocation() {
+        return invocation;
+    }
+
     private boolean has(String mark) {
         return invocation
                 .filter(id -> Files.exists(Path.of(root.toString(), mark + id)))
@@ -80,8 +87,31 @@ public final class SystemdStop {
      */
     public void extendTimeout(Duration time, Timeline timeline) {
         long start = timeline.nanoTime();
+        keepExtending(() -> time.minus(timeline.since(start)), timeline);
+    }
+
+    /**
+     * Extends the timeout as {@link #extendTimeout} does, so that it begins to count only after a wait.
+     *
+     * @param longestWait the time after which the wait counts as over in any case
+     */
+    public void startTimeoutAfter(
+            BooleanSupplier isWaitOver, Duration longestWait, Duration timeout, Timeline timeline) {
+        long start = timeline.nanoTime();
+        AtomicLong waitedUntil = new AtomicLong(start);
+        keepExtending(
+                () -> {
+                    if (!isWaitOver.getAsBoolean() && timeline.since(start).compareTo(longestWait) < 0) {
+                        waitedUntil.set(timeline.nanoTime());
+                    }
+                    return timeout.minus(timeline.since(waitedUntil.get()));
+                },
+                timeline);
+    }
+
+    private void keepExtending(Supplier<Duration> left, Timeline timeline) {
         BooleanSupplier extend = () -> {
-            long millis = time.minus(timeline.since(start)).toMillis();
+            long millis = left.get().toMillis();
             if (millis > 0) {
                 notifier.accept("EXTEND_TIMEOUT_USEC=" + millis * 1_000);
             }

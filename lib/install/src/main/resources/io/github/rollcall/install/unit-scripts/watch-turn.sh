@@ -132,6 +132,15 @@ queue_failed_backends() {
   done
 }
 
+# Succeeds if elb-presence has recorded that it takes no turns in this run. systemd separates state directories with colons.
+takes_no_turns() (
+  IFS=:
+  for folder in ${STATE_DIRECTORY:-}; do
+    [ -f "$folder/.takes-no-turns" ] && grep -qsxF "$INVOCATION_ID" "$folder/.takes-no-turns" && return
+  done
+  false
+)
+
 watch_wait() {
   while [ -d "/proc/$MAINPID" ]; do
     exit_if_final_stop
@@ -141,7 +150,7 @@ watch_wait() {
   done
 }
 
-grep -qs -e --take-turns "/proc/$MAINPID/cmdline" || exit 0
+! takes_no_turns || exit 0
 exit_if_final_stop
 touch "/run/rollcall-restart-$INVOCATION_ID"
 

@@ -12,9 +12,9 @@ import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.ec2.InstanceMetadataClient;
-import io.github.rollcall.elbpresence.daemon.AbruptStop;
 import io.github.rollcall.elbpresence.targets.AddressLookup;
 import io.github.rollcall.elbpresence.targets.OtherOption;
+import io.github.rollcall.elbpresence.targets.StopWaits;
 import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.elbpresence.turn.TurnRule;
 import io.github.rollcall.lifecycle.HookOptions;
@@ -81,13 +81,14 @@ public final class ElbPresenceCheck {
      * @param command the command that would be run, or an empty list
      */
     public int named(CheckOptions options, List<String> names, List<Ref> groups, List<String> command) {
+        StopWaits waits = mode == Mode.DAEMON ? timing.ofDaemon(command) : timing.ofOneStep();
         return Checklist.run(options, list -> {
             Fact<InstanceIdentity> instance = MetadataChecks.instance(list, identity);
             // Target groups that are named by their ARNs need no configured region.
             boolean needsRegion =
                     !names.isEmpty() || hooks.isEnabled() || groups.stream().anyMatch(group -> group.region() == null);
-            ClockCheck clock = mode == Mode.DAEMON && timing.takeTurns
-                    ? ClockCheck.forOption("--take-turns", TurnRule.CLOCK_ERROR)
+            ClockCheck clock = waits.takesTurns()
+                    ? ClockCheck.forOption("taking turns", TurnRule.CLOCK_ERROR)
                     : ClockCheck.DEFAULT;
             Fact<AwsClients> account = needsRegion || groups.isEmpty()
                     ? AwsChecks.accountFor(list, aws, instance, clock)
@@ -96,16 +97,15 @@ public final class ElbPresenceCheck {
             Fact<AttachmentCheck> attachments = account.and(instance, AttachmentCheck::new);
             names.stream()
                     .distinct()
-                    .forEach(name ->
-                            check(targets.classic("elb/" + name, Optional.empty(), name), instance, attachments));
+                    .forEach(name -> check(
+                            targets.classic("elb/" + name, Optional.empty(), name), instance, attachments, waits));
             groups.stream()
                     .distinct()
-                    .forEach(group ->
-                            check(targets.targetGroup(label(group), Optional.empty(), group), instance, attachments));
+                    .forEach(group -> check(
+                            targets.targetGroup(label(group), Optional.empty(), group), instance, attachments, waits));
             checkLifecycle(list, account, instance);
             if (!command.isEmpty()) {
                 list.add("command", () -> CommandCheck.executable(command.get(0)));
-                AbruptStop.warning(timing).ifPresent(warning -> list.report("command stop", warning));
             }
         });
     }
@@ -134,7 +134,8 @@ public final class ElbPresenceCheck {
                                     ? targets.classic(label, Optional.empty(), name)
                                     : targets.targetGroup(label, Optional.empty(), Ref.parse(name)),
                             Fact.of(Objects.requireNonNull(labels.get(label))),
-                            attachments);
+                            attachments,
+                            timing.ofOneStep());
                 }
             });
             checkLifecycle(list, account, instance);
@@ -154,9 +155,10 @@ public final class ElbPresenceCheck {
         return labels;
     }
 
-    private void check(TargetCheck target, Fact<InstanceIdentity> instance, Fact<AttachmentCheck> attachments) {
+    private void check(
+            TargetCheck target, Fact<InstanceIdentity> instance, Fact<AttachmentCheck> attachments, StopWaits waits) {
         target.health(instance);
-        DrainLimits limits = drainLimits();
+        DrainLimits limits = drainLimits(waits);
         switch (mode) {
             case DAEMON -> target.listener().placement(ownMetadata()).writes().drain(limits);
             case REGISTER_ONLY -> target.listener().placement(ownMetadata()).registration();
@@ -168,16 +170,12 @@ public final class ElbPresenceCheck {
         }
     }
 
-    private DrainLimits drainLimits() {
-        boolean leavesOnSpot = leave.reasons().contains(Reason.SPOT);
-        if (mode != Mode.DAEMON) {
-            return new DrainLimits(timing.drainTimeout, timing.linger, leavesOnSpot);
-        }
+    private DrainLimits drainLimits(StopWaits waits) {
         return new DrainLimits(
-                timing.softTimeout().orElse(timing.drainTimeout),
-                timing.linger,
-                leavesOnSpot,
-                timing.drainsSoftly() ? DrainLimits.SoftDrain.ON : DrainLimits.SoftDrain.OFF);
+                waits.longestDrain(),
+                waits.linger(),
+                leave.isGiven() && leave.reasons().contains(Reason.SPOT),
+                waits.softDrain().isPresent() ? DrainLimits.SoftDrain.ON : DrainLimits.SoftDrain.OFF);
     }
 
     private void checkLifecycle(Checklist list, Fact<AwsClients> account, Fact<InstanceIdentity> instance) {

@@ -92,10 +92,10 @@ public final class ElbPresenceService {
     public int run(List<String> command, Monitoring monitoring) {
         // These signals are meant for a command, and must not kill this process.
         shutdown.forwardSignals(name -> {}, "USR1", "USR2");
-        PresenceDaemon daemon = new PresenceDaemon(targets, timing, shutdown, lifecycle, monitoring, timeline);
+        PresenceDaemon daemon = new PresenceDaemon(targets, timing, command, shutdown, lifecycle, monitoring, timeline);
         try (monitoring) {
             monitoring.start(new PresenceMonitor(daemon, lifecycle, aws.calls(), shutdown, targets.changes()));
-            return daemon.run(command);
+            return daemon.run();
         }
     }
 
@@ -116,7 +116,8 @@ public final class ElbPresenceService {
      * @return the highest exit code of all targets
      */
     public int deregisterOnly() {
-        LeavePolicy policy = timing.policy(LeavePolicy.LONGEST_DRAIN);
+        LeavePolicy policy = timing.ofOneStep()
+                .policy(timing.stopTimeout, LeavePolicy.LONGEST_DRAIN, lifecycle.hasTerminationHook());
         return new ServiceSequence(lifecycle, policy, shutdown, new Wakeup(timeline), Log.of("elb-presence"))
                 .leaveOnce(targets::routes);
     }

@@ -8,6 +8,9 @@
  *       {@code PresenceDaemonTest}.
  *   <li>Which outcome a target or a set of keys has: {@code TargetRoute}, {@code KeyRoute}. Tested by {@code TargetRouteTest},
  *       {@code KeyRouteTest}.
+ *   <li>How long a stop waits by default: {@code StopRule}, {@code ServiceManager}. Tested by {@code StopRuleTest},
+ *       {@code DefaultWaitsTest}.
+ *   <li>An instance that is about to shut down stays out: {@code DepartureGuard}. Tested by {@code DepartureGuardTest}.
  *   <li>When a restarting host may leave, and where it stays registered: {@code TurnRule}, {@code WaitRule}. Tested by
  *       {@code TurnRuleTest}, {@code WaitRuleTest}, {@code TakeTurnsTest}, {@code TurnCampaignTest}.
  *   <li>elb-presence does not undo a removal by another client: {@code TargetRegistration}. Tested by

@@ -24,9 +24,9 @@ record LeaveLimits(
         return isServing() && (policy.awaitDrain() == LeavePolicy.AwaitDrain.ALWAYS || triggers.isForHook());
     }
 
-    /** Returns true if {@code --soft-drain} would apply to this departure. */
+    /** Returns true if a soft drain may apply to this departure. A termination hook needs the whole drain. */
     boolean allowsSoftDrain() {
-        return mode == LeavePolicy.Mode.DAEMON && triggers.isPlainStop();
+        return mode == LeavePolicy.Mode.DAEMON && !triggers.isForHook() && !triggers.isHeld();
     }
 
     /** Returns the timeout of the soft drain, or nothing if the ordinary waits apply. */

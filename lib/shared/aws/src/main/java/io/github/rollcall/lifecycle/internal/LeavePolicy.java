@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * table in {@code docs/internals/load-balancers.md} lists the values of each tool.
  *
  * @param retryFor how long a stop retries a failing withdrawal if no termination hook is waiting
- * @param softTimeout how long a soft drain waits, or nothing if a stop is like any other departure
+ * @param softTimeout how long a soft drain waits, or nothing if the tool has no soft drain
  * @param hookPatience how long the exit waits for AWS to accept the completion of a hook
  */
 @NullMarked

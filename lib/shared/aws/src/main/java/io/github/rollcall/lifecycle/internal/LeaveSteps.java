@@ -213,7 +213,7 @@ final class LeaveSteps {
         return states().anyMatch(this::isInsufficient);
     }
 
-    /** Returns true if a hook or a notice has arrived that needs a longer wait than the route has had. */
+    /** Returns true if a hook has arrived that needs a longer wait than the route has had. */
     private boolean isInsufficient(RouteDeparture state) {
         return (triggers.isForHook() && state.isInsufficientForHook())
                 || (state.isShortened() && !limits.allowsSoftDrain());

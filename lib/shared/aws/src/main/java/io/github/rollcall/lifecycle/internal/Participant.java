@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A daemon, as {@link ServiceSequence} sees it. Only {@link #awaitTurn} and {@link #stop} may block.
+ * A daemon, as {@link ServiceSequence} sees it. Only {@link #awaitTurn}, {@link #mustLeaveAgain} and {@link #stop} may block.
  *
  * <p>A daemon implements {@code Participant}, and supplies one {@code Route} for each way by which traffic reaches the
  * instance: a {@code TargetRoute} for a load balancer, or a {@code KeyRoute} for keys in etcd.
@@ -38,6 +38,14 @@ public interface Participant {
     /** Passes on the routes for a restart that has taken its turn. It omits those that need no departure. */
     default void routesOfRestart(Consumer<Route> found) {
         routes(found);
+    }
+
+    /**
+     * Is called when a stop has finished a departure. Returns true if another client has undone that departure, so that it must be
+     * repeated with new routes.
+     */
+    default boolean mustLeaveAgain(Period period) {
+        return false;
     }
 
     /** Receives each new or changed notice before a stop, on the thread that polls for notices. */

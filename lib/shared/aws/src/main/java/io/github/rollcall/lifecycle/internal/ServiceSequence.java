@@ -91,7 +91,7 @@ public final class ServiceSequence {
             LeaveSteps steps = new LeaveSteps(limits, period, log);
             steps.run(isRestart ? tool::routesOfRestart : tool::routes);
             steps.awaitStop();
-            if (!period.isOver()) {
+            if (!period.isOver() && !tool.mustLeaveAgain(period)) {
                 steps.reviewAtStop();
                 return finish(tool.stop(steps.exitCode()), steps, limits);
             }

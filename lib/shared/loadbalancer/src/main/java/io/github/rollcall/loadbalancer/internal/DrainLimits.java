@@ -20,7 +20,7 @@ public record DrainLimits(Duration timeout, Duration linger, boolean leavesOnSpo
     /** A shorter delay or linger applies to every stop, and can cut requests off, so the manual has the conditions. */
     private static final String SEE_TIMEOUTS = "see docs/lifecycle.md#choosing-the-timeouts";
 
-    /** Whether {@code --soft-drain} applies to the command line. */
+    /** Whether a stop drains softly. */
     public enum SoftDrain {
         OFF,
         ON
@@ -34,8 +34,9 @@ public record DrainLimits(Duration timeout, Duration linger, boolean leavesOnSpo
     /** Compares a load balancer's deregistration delay with these limits. */
     public Finding compare(Duration delay) {
         String subject = "the deregistration delay of " + Durations.format(delay);
-        boolean missesSpot = leavesOnSpot && delay.plus(linger).compareTo(SPOT_NOTICE) >= 0;
         boolean missesTimeout = !timeout.isZero() && delay.compareTo(timeout) >= 0;
+        Duration drain = missesTimeout && softDrain == SoftDrain.ON ? timeout : delay;
+        boolean missesSpot = leavesOnSpot && drain.plus(linger).compareTo(SPOT_NOTICE) >= 0;
         if (missesTimeout && softDrain != SoftDrain.ON) {
             String detail = subject + " does not fit into --drain-timeout " + Durations.format(timeout)
                     + (missesSpot ? " or into a Spot notice of 2m" : "");
@@ -49,7 +50,7 @@ public record DrainLimits(Duration timeout, Duration linger, boolean leavesOnSpo
                     "an On-Demand Instance needs no change; for a Spot Instance, " + SEE_TIMEOUTS);
         }
         if (missesTimeout) {
-            return Finding.ok("with --soft-drain, a stop waits " + Durations.format(timeout) + " of " + subject);
+            return Finding.ok("a stop waits " + Durations.format(timeout) + " of " + subject);
         }
         if (timeout.isZero()) {
             return Finding.ok(subject + (leavesOnSpot ? " fits into a Spot notice" : " is not limited by an option"));

@@ -1,17 +1,21 @@
 package io.github.rollcall.elbpresence.daemon;
 
 import io.github.rollcall.elbpresence.registration.Activity;
+import io.github.rollcall.elbpresence.registration.DepartureGuard;
 import io.github.rollcall.elbpresence.registration.OtherPorts;
 import io.github.rollcall.elbpresence.registration.Readiness;
 import io.github.rollcall.elbpresence.registration.TargetRegistration;
 import io.github.rollcall.elbpresence.registration.TargetRoute;
 import io.github.rollcall.elbpresence.registration.TargetSet;
+import io.github.rollcall.elbpresence.targets.MarkFile;
+import io.github.rollcall.elbpresence.targets.StopWaits;
 import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.elbpresence.turn.OutageMark;
 import io.github.rollcall.elbpresence.turn.TurnWait;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
+import io.github.rollcall.lifecycle.internal.LeavePolicy;
 import io.github.rollcall.lifecycle.internal.Participant;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.lifecycle.internal.Route;
@@ -41,13 +45,19 @@ import org.jspecify.annotations.NullMarked;
 /** Keeps the instance registered and runs the command. {@link ServiceSequence} decides when and how it leaves. For one run. */
 @NullMarked
 public final class PresenceDaemon implements Participant {
-    /** With {@code --http}, the health is refreshed at least this often. */
-    private static final Duration STATUS_REFRESH = Duration.ofMinutes(5);
+    /** A stop waits this long for AWS when it only repeats a deregistration, because the host may be shutting down. */
+    private static final Duration REPEAT_PATIENCE = Duration.ofSeconds(5);
+
+    private static final String NOT_IN_FOREGROUND = "the command exited with 0 before the instance was in service;"
+            + " it must stay in the foreground, as nginx does with -g 'daemon off;'";
 
     private final Log log = Log.of("elb-presence");
     private final List<Target> targets;
     private final OtherPorts otherPorts;
     private final TimingOptions timing;
+    private final List<String> commandLine;
+    private final StopWaits waits;
+    private final SystemdStop systemd;
     private final Shutdown shutdown;
     private final Lifecycle lifecycle;
     private final Monitoring monitoring;
@@ -59,10 +69,16 @@ public final class PresenceDaemon implements Participant {
     private volatile Optional<SupervisedCommand> command = Optional.empty();
     private volatile Optional<Readiness> latestReadiness = Optional.empty();
 
+    /** These follow a departure that a notice has begun before the stop. */
+    private volatile List<DepartureGuard> guards = List.of();
+
+    private volatile boolean mayHaveServed;
+    private volatile boolean hasLeft;
+
     /** This is true if the previous process has restarted during an outage of AWS. */
     private volatile boolean followsOutage;
 
-    /** The value says what a stop waits for. It is empty without {@code --take-turns}, and after the wait. */
+    /** The value says what a stop waits for. It is empty if the daemon takes no turns, and after the wait. */
     private volatile Optional<String> turnWait;
 
     /** The value is present if the instance has waited until its restart could begin. */
@@ -74,6 +90,7 @@ public final class PresenceDaemon implements Participant {
     public PresenceDaemon(
             TargetSet targets,
             TimingOptions timing,
+            List<String> commandLine,
             Shutdown shutdown,
             Lifecycle lifecycle,
             Monitoring monitoring,
@@ -81,13 +98,16 @@ public final class PresenceDaemon implements Participant {
         this.targets = targets.all();
         this.otherPorts = targets.otherPorts();
         this.timing = timing;
+        this.commandLine = commandLine;
+        this.waits = timing.ofDaemon(commandLine);
+        this.systemd = new SystemdStop(monitoring::tellSystemd, timing.variables(), timing.fileSystemRoot);
         this.shutdown = shutdown;
         this.lifecycle = lifecycle;
         this.monitoring = monitoring;
         this.wakeup = new Wakeup(timeline);
         this.outageMark = new OutageMark(timing.variables(), timing.fileSystemRoot, timeline);
         this.activities = registrations(Period.endless(timeline));
-        this.turnWait = timing.takeTurns ? Optional.of("waiting for its turn to restart") : Optional.empty();
+        this.turnWait = waits.takesTurns() ? Optional.of("waiting for its turn to restart") : Optional.empty();
     }
 
     /** Returns the current work on each target. Any thread may call this. */
@@ -101,19 +121,30 @@ public final class PresenceDaemon implements Participant {
     }
 
     /** Runs until a stop is requested and the instance has left, and returns the exit code. */
-    public int run(List<String> commandLine) {
+    public int run() {
         if (!commandLine.isEmpty() && !shutdown.isRequested()) {
-            // The command can use up the limit on threads. A departure needs one for each target, and one for its
-            // warning. A wait for a turn needs one more.
-            SpareThreads.OF_PROCESS.keep(targets.size() + (timing.takeTurns ? 2 : 1));
+            // The command can use up the limit on threads. A departure needs two for each target, and one for its
+            // warning. A wait for a turn and the extension of the timeout each need one more.
+            SpareThreads.OF_PROCESS.keep(2 * targets.size()
+                    + 1
+                    + (waits.takesTurns() ? 1 : 0)
+                    + (waits.afterExtension().isPresent() ? 1 : 0));
             command = Optional.of(new SupervisedCommand(commandLine, shutdown, wakeup.timeline(), wakeup::wake));
-            AbruptStop.warning(timing).ifPresent(warning -> log.warn(warning.detail() + "; " + warning.remedy()));
+        }
+        if (timing.isShippedUnit()) {
+            reportTurns();
         }
         followsOutage = outageMark.isValid() && (commandLine.isEmpty() || command.isPresent());
-        ServiceSequence sequence =
-                new ServiceSequence(lifecycle, timing.policy(timing.stopTimeout), shutdown, wakeup, log);
+        LeavePolicy policy = waits.policy(timing.stopTimeout, timing.stopTimeout, lifecycle.hasTerminationHook());
+        ServiceSequence sequence = new ServiceSequence(lifecycle, policy, shutdown, wakeup, log);
         sequence.watchNotices(this, () -> {});
         return sequence.runDaemon(this, monitoring);
+    }
+
+    /** The units' script {@code watch-turn.sh} does nothing if this file names the unit's current run. */
+    private void reportTurns() {
+        MarkFile mark = new MarkFile(timing.variables(), ".takes-no-turns", log);
+        systemd.invocation().filter(any -> !waits.takesTurns()).ifPresentOrElse(mark::set, mark::clear);
     }
 
     private void start(String name, Runnable task) {
@@ -130,6 +161,7 @@ public final class PresenceDaemon implements Participant {
     public void rejoin(Period period, Consumer<Boolean> isInService) {
         List<TargetRegistration> registrations = registrations(period);
         activities = registrations;
+        guards = List.of();
         Readiness readiness = new Readiness(registrations, monitoring, log);
         if (command.isPresent() && latestReadiness.isEmpty()) {
             // At the timeout, systemd would also stop the command.
@@ -137,17 +169,18 @@ public final class PresenceDaemon implements Participant {
                     .extendTimeout(readiness::isWaitingForAws, () -> period.isOver() || readiness.isAnnounced());
         }
         latestReadiness = Optional.of(readiness);
-        Duration idle = monitoring.isServed() ? STATUS_REFRESH : TimingOptions.NEVER;
-        Runnable afterRound = () -> afterRound(period, readiness, isInService);
+        Duration idle = monitoring.isServed() ? DepartureGuard.INTERVAL : TimingOptions.NEVER;
         for (TargetRegistration registration : registrations) {
+            Runnable afterRound = () -> afterRound(period, registration, readiness, isInService);
             start(registration.target().label(), () -> registration.keepRegistered(idle, afterRound));
         }
-        if (lifecycle.hasTerminationHook() || !timing.drainTimeout.isZero()) {
+        if (lifecycle.hasTerminationHook() || !waits.drainTimeout().isZero()) {
             targets.forEach(target -> start(target.label(), () -> readDrainTime(target, period)));
         }
     }
 
-    private synchronized void afterRound(Period period, Readiness readiness, Consumer<Boolean> isInService) {
+    private synchronized void afterRound(
+            Period period, TargetRegistration registration, Readiness readiness, Consumer<Boolean> isInService) {
         if (period.isOver()) {
             return;
         }
@@ -157,6 +190,7 @@ public final class PresenceDaemon implements Participant {
             return;
         }
         readiness.announceIfReady();
+        mayHaveServed = mayHaveServed || registration.mayBeInService() || readiness.isAnnounced();
         if (readiness.isAnnounced()) {
             outageMark.clear();
         }
@@ -191,25 +225,26 @@ public final class PresenceDaemon implements Participant {
 
     private void warnIfLate() {
         String advice = "see docs/lifecycle.md#choosing-the-timeouts";
-        if (lifecycle.warnIfLate(timing.drainTimeout.plus(timing.linger), advice)) {
+        boolean endsBeforeDrain = waits.softDrain().isPresent() && !lifecycle.hasTerminationHook();
+        if (lifecycle.warnIfLate(waits.longestDrain().plus(waits.linger()), advice) || endsBeforeDrain) {
             return;
         }
         targets.stream()
                 .flatMap(target -> target.drainTime().stream())
                 .max(Comparator.naturalOrder())
-                .ifPresent(drain -> lifecycle.warnIfLate(drain.plus(timing.linger), advice));
+                .ifPresent(drain -> lifecycle.warnIfLate(drain.plus(waits.linger()), advice));
     }
 
     @Override
     public void awaitTurn(Period period) {
         try {
             outageMark.clear();
-            SystemdStop systemd = new SystemdStop(monitoring::tellSystemd, timing.variables(), timing.fileSystemRoot);
             Period serving = period.orUntil(() -> !isServing());
-            if (timing.takeTurns && shutdown.signal().isPresent() && mayWait(systemd, serving)) {
+            if (waits.takesTurns() && shutdown.signal().isPresent() && mayWait(serving)) {
                 TurnWait wait = new TurnWait(
                         targets,
                         timing,
+                        waits,
                         systemd,
                         outageMark,
                         serving,
@@ -217,6 +252,12 @@ public final class PresenceDaemon implements Participant {
                         text -> turnWait = Optional.of(text));
                 turn = wait.run();
             }
+            waits.afterExtension()
+                    .ifPresent(timeout -> systemd.startTimeoutAfter(
+                            () -> hasLeft,
+                            timing.stopTimeout.plus(waits.longestDeparture(targets)),
+                            timeout,
+                            wakeup.timeline()));
         } finally {
             turnWait = Optional.empty();
         }
@@ -226,7 +267,7 @@ public final class PresenceDaemon implements Participant {
      * systemd skips {@code ExecStop=} for a unit that is still starting, so its stop would look like a restart. After a restart in an
      * outage, the shipped units run that command themselves, shortly after the signal.
      */
-    private boolean mayWait(SystemdStop systemd, Period period) {
+    private boolean mayWait(Period period) {
         boolean isReady = latestReadiness.filter(Readiness::isAnnounced).isPresent();
         return isReady || (followsOutage && systemd.awaitRestart(period::sleep));
     }
@@ -252,15 +293,50 @@ public final class PresenceDaemon implements Participant {
             return;
         }
         TargetRoute.UsedBy usedBy =
-                monitoring.isServed() ? TargetRoute.UsedBy.DAEMON_WITH_HTTP : TargetRoute.UsedBy.DAEMON;
+                waits.hasDefaultLinger() ? TargetRoute.UsedBy.DAEMON_WITH_DEFAULT_LINGER : TargetRoute.UsedBy.DAEMON;
         List<TargetRoute> routes = targets.stream()
                 .map(target -> new TargetRoute(target, otherPorts, usedBy))
                 .toList();
         activities = routes;
+        boolean isStopping = shutdown.isRequested();
         routes.stream()
                 .filter(route -> taken.deregistered().contains(route.target()))
                 .forEach(TargetRoute::noteDeregistration);
         routes.stream().filter(route -> !taken.kept().contains(route.target())).forEach(found);
+        startGuards(isStopping ? List.of() : routes);
+    }
+
+    private void startGuards(List<TargetRoute> routes) {
+        List<DepartureGuard> own = routes.stream()
+                .map(route -> new DepartureGuard(route, lifecycle::presence))
+                .toList();
+        guards = own;
+        for (DepartureGuard guard : own) {
+            Period period = new Period(wakeup, () -> !guards.contains(guard));
+            start(
+                    guard.target().label(),
+                    () -> guard.watch(period, monitoring.isServed(), lifecycle::isHeldByTerminationHook));
+        }
+    }
+
+    @Override
+    public boolean mustLeaveAgain(Period period) {
+        List<DepartureGuard> last = guards;
+        guards = List.of();
+        wakeup.wake();
+        if (!DepartureGuard.isShuttingDown(lifecycle.presence())) {
+            return false;
+        }
+        AtomicInteger pending = new AtomicInteger(last.size());
+        last.forEach(guard -> start(guard.target().label(), () -> {
+            guard.deregisterAtStop(period);
+            pending.decrementAndGet();
+            wakeup.wake();
+        }));
+        if (!period.await(() -> pending.get() == 0, REPEAT_PATIENCE)) {
+            log.warn("cannot repeat the deregistration: timed out waiting for AWS");
+        }
+        return last.stream().anyMatch(guard -> guard.wasUndoneWithin(waits.longestDeparture(targets)));
     }
 
     @Override
@@ -275,10 +351,15 @@ public final class PresenceDaemon implements Participant {
 
     @Override
     public int stop(int departureCode) {
+        hasLeft = true;
         if (refusal.isPresent()) {
             int code = refusal.get().exit();
             command.ifPresent(running -> running.stop(code));
             return code;
+        }
+        if (!mayHaveServed && command.filter(SupervisedCommand::hasFinished).isPresent()) {
+            log.error(NOT_IN_FOREGROUND);
+            return ExitCode.CONFIG;
         }
         int code = Math.max(departureCode, internalErrorCode.get());
         return command.map(running -> running.stop(code)).orElse(code);

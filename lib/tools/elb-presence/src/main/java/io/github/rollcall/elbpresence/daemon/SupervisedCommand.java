@@ -56,6 +56,11 @@ final class SupervisedCommand {
         return !isRunning() && ended.join() != 0 && shutdown.signal().isEmpty();
     }
 
+    /** Returns true if the command has exited with 0 without a signal to this process. */
+    boolean hasFinished() {
+        return !isRunning() && ended.join() == 0 && shutdown.signal().isEmpty();
+    }
+
     /**
      * Stops the command with the signal that this process received, or else with SIGTERM. It then stops the descendants that remain.
      *

@@ -29,18 +29,22 @@ record EmptyTargetProbe(Target target, TrafficWatch watch) {
 
     private static final int JITTER_MILLIS = 500;
 
-    private enum Verdict {
+    /** What the reads have shown. */
+    enum Verdict {
+        /** This instance is draining, and every other member is draining or unused. */
         EMPTY,
+        /** The same applies to the other members, but the drain of this instance is over. */
+        EMPTY_AND_DRAINED,
         READ_AGAIN,
         STOP_READING
     }
 
-    /** Returns true as soon as a response shows that every member is draining or unused. Call it right after the deregistration. */
-    boolean findsEmptyTarget(Period period, Duration timeout) {
+    /** Returns as soon as a response shows that every member is draining or unused. Call it right after the deregistration. */
+    Verdict run(Period period, Duration timeout) {
         Member own = target.member();
         // AWS ignores the registration of a draining address, so an early restart would leave the target empty.
         if (own == null || IpAddress.canonical(own.id()) != null || watch.wasThrottled()) {
-            return false;
+            return Verdict.STOP_READING;
         }
         long start = period.nanoTime();
         for (Duration time : READ_TIMES) {
@@ -51,14 +55,14 @@ record EmptyTargetProbe(Target target, TrafficWatch watch) {
                 continue;
             }
             if (due.compareTo(timeout) >= 0 || !period.sleep(pause)) {
-                return false;
+                return Verdict.STOP_READING;
             }
             Verdict verdict = read(own);
             if (verdict != Verdict.READ_AGAIN) {
-                return verdict == Verdict.EMPTY;
+                return verdict;
             }
         }
-        return false;
+        return Verdict.STOP_READING;
     }
 
     private Verdict read(Member own) {
@@ -79,10 +83,11 @@ record EmptyTargetProbe(Target target, TrafficWatch watch) {
         List<MemberHealth> used = members.stream()
                 .filter(health -> health.state() != State.UNUSED && health.state() != State.ABSENT)
                 .toList();
+        boolean isEmpty = used.stream().allMatch(health -> health.state() == State.DRAINING);
         if (used.stream().noneMatch(health -> health.member().id().equals(own.id()))) {
             // The drain is probably over, which the watch confirms.
-            return Verdict.STOP_READING;
+            return isEmpty ? Verdict.EMPTY_AND_DRAINED : Verdict.STOP_READING;
         }
-        return used.stream().allMatch(health -> health.state() == State.DRAINING) ? Verdict.EMPTY : Verdict.READ_AGAIN;
+        return isEmpty ? Verdict.EMPTY : Verdict.READ_AGAIN;
     }
 }

@@ -177,7 +177,7 @@ public final class TargetRegistration implements Activity {
         MemberHealth health = target.refreshHealth();
         isHealthOutdated = false;
         // After a soft drain, a new process can start before every read shows the deregistration.
-        followsDeparture |= timing.drainsSoftly() && !isAccepted() && health.state() == State.DRAINING;
+        followsDeparture |= !isAccepted() && health.state() == State.DRAINING;
         if (health.isRegistered()) {
             boolean isEarly = period.since(startedAt).compareTo(TrafficRule.VISIBLE_WITHIN) < 0;
             stage = isEarly && !isAccepted() ? Stage.UNCERTAIN : Stage.SEEN;
@@ -261,6 +261,11 @@ public final class TargetRegistration implements Activity {
     /** Returns true if the instance is in service and that health does not predate a deregistration. */
     public boolean isConfirmedInService() {
         return isConfirmed() && target.isInService();
+    }
+
+    /** Returns true if the instance is in service, or is registered while its health cannot be read. */
+    public boolean mayBeInService() {
+        return target.isInService() || (isAccepted() && failure != null);
     }
 
     /** Returns true if no further change is expected: the instance is in service or unused, or cannot be registered. */

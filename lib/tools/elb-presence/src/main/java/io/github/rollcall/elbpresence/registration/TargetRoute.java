@@ -1,13 +1,14 @@
 package io.github.rollcall.elbpresence.registration;
 
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.elbpresence.registration.EmptyTargetProbe.Verdict;
 import io.github.rollcall.elbpresence.targets.Failure;
 import io.github.rollcall.elbpresence.targets.Failure.Contact;
 import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
-import io.github.rollcall.lifecycle.internal.LeavePolicy;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.lifecycle.internal.Route;
+import io.github.rollcall.lifecycle.internal.TargetKind;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.internal.HealthSource;
 import io.github.rollcall.loadbalancer.internal.PollLoop;
@@ -50,8 +51,8 @@ public final class TargetRoute implements Route, Activity {
     /** The mode of elb-presence that leaves the target. */
     public enum UsedBy {
         DAEMON,
-        /** A drain that nothing awaits is followed while the notice lasts, so that the status page and the metrics show its end. */
-        DAEMON_WITH_HTTP,
+        /** The departure from a Network Load Balancer lasts until new connections no longer arrive. */
+        DAEMON_WITH_DEFAULT_LINGER,
         /** One call looks for registrations on other ports, and a missing target is reported as an error. */
         DEREGISTER_ONLY
     }
@@ -67,7 +68,12 @@ public final class TargetRoute implements Route, Activity {
 
     private final AtomicBoolean isRequestSent = new AtomicBoolean();
 
-    private record Deregistration(TrafficWatch watch, long firstAt) {}
+    /** This is true if no other member can receive requests, so that a linger would prolong an outage. */
+    private volatile boolean isTargetEmpty;
+
+    private volatile boolean hasEnded;
+
+    private record Deregistration(TrafficWatch watch, long firstAt, long lastAt) {}
 
     public TargetRoute(Target target, OtherPorts otherPorts, UsedBy usedBy) {
         this.target = target;
@@ -102,8 +108,9 @@ public final class TargetRoute implements Route, Activity {
         if (before != null && AwsErrors.isThrottling(before.why())) {
             watch.noteThrottling();
         }
+        long now = period.nanoTime();
         accepted = Optional.of(
-                new Deregistration(watch, accepted.map(Deregistration::firstAt).orElseGet(period::nanoTime)));
+                new Deregistration(watch, accepted.map(Deregistration::firstAt).orElse(now), now));
         return new LeaveOutcome.Withdrawn();
     }
 
@@ -167,7 +174,9 @@ public final class TargetRoute implements Route, Activity {
     @Override
     public LeaveOutcome observeSoftly(Period period, Duration timeout, Trigger trigger) {
         long start = period.nanoTime();
-        if (new EmptyTargetProbe(target, accepted.orElseThrow().watch).findsEmptyTarget(period, timeout)) {
+        Verdict others = new EmptyTargetProbe(target, accepted.orElseThrow().watch).run(period, timeout);
+        isTargetEmpty = others == Verdict.EMPTY_AND_DRAINED;
+        if (others == Verdict.EMPTY) {
             log().warn(
                             "no other member can receive requests; ending the wait to shorten the outage",
                             "member",
@@ -236,6 +245,7 @@ public final class TargetRoute implements Route, Activity {
 
     @Override
     public void ended(LeaveOutcome outcome, Period period, Trigger trigger) {
+        hasEnded = true;
         Failure last = failure;
         if (outcome instanceof LeaveOutcome.Unknown unknown) {
             log().error("deregistration failed; the instance may still be registered: "
@@ -254,21 +264,29 @@ public final class TargetRoute implements Route, Activity {
             } else {
                 log().info("nothing to deregister: " + last.message());
             }
-        } else if (!(outcome instanceof LeaveOutcome.Drained)) {
-            followUp(period.orUntil(trigger::isStopping));
+        } else if (usedBy == UsedBy.DEREGISTER_ONLY && !(outcome instanceof LeaveOutcome.Drained)) {
+            otherPorts.check(target);
         }
     }
 
-    private void followUp(Period untilStop) {
-        if (usedBy == UsedBy.DEREGISTER_ONLY) {
-            otherPorts.check(target);
-        } else if (usedBy == UsedBy.DAEMON_WITH_HTTP && !untilStop.isOver()) {
-            HealthSource source = () -> Optional.of(List.of(target.refreshHealth()));
-            TrafficWatch watch =
-                    new TrafficWatch(source, Cause.DEREGISTRATION, Fallback.FAIL, log(), untilStop::nanoTime);
-            untilStop.timeline().start(target.label(), () -> loop(untilStop)
-                    .until(state -> state == TrafficState.DRAINED, watch, LeavePolicy.LONGEST_DRAIN));
-        }
+    /** Returns true if AWS has accepted a deregistration, and the first wait for the drain is over. */
+    boolean hasLeft() {
+        return hasEnded && accepted.isPresent();
+    }
+
+    /** Returns the time since AWS has last accepted a deregistration from this route, or nothing if it has accepted none. */
+    Optional<Duration> sinceDeregistration() {
+        return accepted.map(last -> target.timeline().since(last.lastAt));
+    }
+
+    /** New connections arrive for a time that begins with the deregistration, so the drain counts towards that time. */
+    @Override
+    public Duration linger() {
+        return sinceDeregistration()
+                .filter(any -> usedBy == UsedBy.DAEMON_WITH_DEFAULT_LINGER && target.isNetworkGroup() && !isTargetEmpty)
+                .map(TargetKind.NETWORK_LOAD_BALANCER.linger()::minus)
+                .filter(left -> !left.isNegative())
+                .orElse(Duration.ZERO);
     }
 
     private static PollLoop loop(Period period) {

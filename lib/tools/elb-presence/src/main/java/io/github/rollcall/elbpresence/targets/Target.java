@@ -10,6 +10,7 @@ import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.PortHealth;
 import io.github.rollcall.loadbalancer.internal.MemberListing;
+import io.github.rollcall.loadbalancer.internal.NetworkGroups;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.TrafficRule.Premise;
 import io.github.rollcall.loadbalancer.internal.TrafficState;
@@ -312,6 +313,10 @@ public final class Target {
         return timeline.random();
     }
 
+    public Timeline timeline() {
+        return timeline;
+    }
+
     public String label() {
         return label;
     }
@@ -328,6 +333,12 @@ public final class Target {
     /** Returns true if the load balancer was found and has not been reported as deleted since. */
     public boolean exists() {
         return resolved != null;
+    }
+
+    /** Returns true if the last lookup has found a target group of a Network Load Balancer. */
+    public boolean isNetworkGroup() {
+        Resolved found = resolved;
+        return found != null && NetworkGroups.includes(found.loadBalancer);
     }
 
     public Contact contact() {

@@ -1,11 +1,13 @@
 package io.github.rollcall.elbpresence.targets;
 
-import io.github.rollcall.lifecycle.internal.LeavePolicy;
+import io.github.rollcall.elbpresence.targets.StopRule.Choice;
+import io.github.rollcall.elbpresence.targets.StopRule.Role;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.StartupPatience;
 import io.github.rollcall.tool.internal.UnitDefault;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -21,11 +23,6 @@ public final class TimingOptions extends OptionGroup {
     /** This stands for an interval that never elapses. */
     public static final Duration NEVER = Duration.ofDays(36_500);
 
-    private static final Duration DEFAULT_SOFT_TIMEOUT = Duration.ofSeconds(30);
-
-    /** This covers a peer that stays out for AWS's default deregistration delay, and its health checks. */
-    private static final Duration TURN_PATIENCE = Duration.ofMinutes(10);
-
     /** The unit's marks are below this folder. Tests replace it. */
     public Path fileSystemRoot = Path.of("/");
 
@@ -39,28 +36,40 @@ public final class TimingOptions extends OptionGroup {
             names = "--drain-timeout",
             preprocessor = UnitDefault.class,
             paramLabel = "DURATION",
-            description = "After deregistering, wait this long for the drain to finish (default: wait only for a"
-                    + " termination hook).")
-    public Duration drainTimeout = Duration.ZERO;
+            description =
+                    "After deregistering, wait at most this long for the drain (default: 5s to 30s with a command,"
+                            + " and otherwise wait only for a termination hook).")
+    public @Nullable Duration drainTimeout;
 
     @Option(
             names = "--soft-drain",
-            description = "When the daemon stops without a notice, accept a drain that outlasts --drain-timeout (then"
-                    + " 30s by default), and end the wait early if no other member can serve.")
+            description =
+                    "Accept a drain that outlasts --drain-timeout (then 30s by default), and end the wait early if no"
+                            + " other member can serve (default: on with a command and in the shipped units).")
     private boolean softDrain;
+
+    @Option(
+            names = "--no-soft-drain",
+            description =
+                    "Wait only if an option asks for it, and fail if the drain outlasts --drain-timeout. Includes --no-take-turns.")
+    private boolean noSoftDrain;
 
     @Option(
             names = "--take-turns",
             description = "Delay a restart that would leave fewer than half of the hosts in service. Includes"
-                    + " --soft-drain.")
-    public boolean takeTurns;
+                    + " --soft-drain (default: on in elb-presence@.service).")
+    private boolean takeTurns;
+
+    @Option(names = "--no-take-turns", description = "Do not delay a restart for other hosts.")
+    private boolean noTakeTurns;
 
     @Option(
             names = "--linger",
             paramLabel = "DURATION",
-            description = "After the drain, wait this much longer, because network load balancers keep sending"
-                    + " connections for a while (default: 0).")
-    public Duration linger = Duration.ZERO;
+            description =
+                    "After the drain, wait this much longer (default: 0, but the shipped units wait until 150s after"
+                            + " a deregistration from a Network Load Balancer).")
+    private @Nullable Duration linger;
 
     @Option(
             names = "--stop-timeout",
@@ -88,39 +97,44 @@ public final class TimingOptions extends OptionGroup {
         reassertInterval = interval;
     }
 
-    public boolean drainsSoftly() {
-        return softDrain || takeTurns;
-    }
-
-    /** Returns how long a soft drain waits, or nothing if the options do not select it. */
-    public Optional<Duration> softTimeout() {
-        return Optional.of(drainTimeout.isZero() ? DEFAULT_SOFT_TIMEOUT : drainTimeout)
-                .filter(any -> drainsSoftly());
-    }
-
-    public Duration softDrainAndLinger() {
-        return softTimeout().orElse(drainTimeout).plus(linger);
-    }
-
-    /** Returns the time after which a host restarts although its turn has not come. */
-    public Duration longestTurnWait() {
-        return TURN_PATIENCE.plus(softDrainAndLinger());
-    }
-
     /** Returns the variables that systemd has set. */
     public Map<String, String> variables() {
         return environment();
     }
 
-    /** Returns the rules for leaving. A termination hook covers the drain even without {@code --drain-timeout}. */
-    public LeavePolicy policy(Duration hookPatience) {
-        return new LeavePolicy(
-                stopTimeout,
-                drainTimeout.isZero() ? LeavePolicy.AwaitDrain.FOR_HOOK : LeavePolicy.AwaitDrain.ALWAYS,
-                drainTimeout.isZero() ? LeavePolicy.LONGEST_DRAIN : drainTimeout,
-                LeavePolicy.UnobservedDrain.FAILS,
-                softTimeout(),
-                linger,
-                hookPatience);
+    /** Returns the waits of the daemon. With a command, this can send a request to systemd. */
+    public StopWaits ofDaemon(List<String> command) {
+        check(
+                !noSoftDrain || !(softDrain || takeTurns),
+                "--no-soft-drain cannot be combined with --soft-drain or --take-turns");
+        check(!noTakeTurns || !takeTurns, "--no-take-turns cannot be combined with --take-turns");
+        Role role = isFollowingUnit() ? Role.FOLLOWS_SERVICE : command.isEmpty() ? Role.ALONE : Role.RUNS_COMMAND;
+        return StopRule.choose(
+                given(choice(softDrain, noSoftDrain), choice(takeTurns, noTakeTurns)),
+                role,
+                ServiceManager.detect(environment(), !command.isEmpty() && !noSoftDrain));
+    }
+
+    /** Returns the waits of a mode that exits after one step. */
+    public StopWaits ofOneStep() {
+        return StopRule.choose(given(Choice.OFF, Choice.OFF), Role.ALONE, new ServiceManager.Other());
+    }
+
+    /** Returns true under one of the two shipped units, which have set one of these variables. */
+    public boolean isShippedUnit() {
+        return isFollowingUnit() || environment().containsKey("ROLLCALL_STATE_DIRECTORY");
+    }
+
+    /** The unit sets a variable and not an option, so that its defaults also apply if a drop-in replaces {@code ExecStart=}. */
+    private boolean isFollowingUnit() {
+        return "elb-presence@".equals(environment().get("ROLLCALL_UNIT"));
+    }
+
+    private StopRule.Given given(Choice soft, Choice turns) {
+        return new StopRule.Given(soft, turns, Optional.ofNullable(drainTimeout), Optional.ofNullable(linger));
+    }
+
+    private static Choice choice(boolean isOn, boolean isOff) {
+        return isOn ? Choice.ON : isOff ? Choice.OFF : Choice.DEFAULT;
     }
 }

@@ -1,5 +1,6 @@
 package io.github.rollcall.elbpresence.turn;
 
+import io.github.rollcall.elbpresence.targets.StopWaits;
 import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.elbpresence.turn.TargetTurn.Departure;
@@ -42,6 +43,9 @@ public final class TurnWait {
      */
     public record Turn(Set<Target> kept, Set<Target> deregistered) {}
 
+    /** This covers a peer that stays out for AWS's default deregistration delay, and its health checks. */
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
     /** The hosts of a fleet spread their requests over this part of a slot. */
     private static final int JITTER_MILLIS = 2_000;
 
@@ -55,7 +59,8 @@ public final class TurnWait {
 
     private final Log log = Log.of("elb-presence");
     private final List<TargetTurn> targets;
-    private final TimingOptions timing;
+    private final Duration longestDeparture;
+    private final Duration longestWait;
     private final SystemdStop systemd;
     private final OutageMark outageMark;
     private final Period period;
@@ -76,22 +81,25 @@ public final class TurnWait {
     public TurnWait(
             List<Target> targets,
             TimingOptions timing,
+            StopWaits waits,
             SystemdStop systemd,
             OutageMark outageMark,
             Period period,
             BiConsumer<String, Runnable> threads,
             Consumer<String> statusPage) {
         this.targets = targets.stream()
-                .map(target -> new TargetTurn(target, timing.linger))
+                .map(target -> new TargetTurn(
+                        target, waits.lingerAfter(target.knownDrainTime().orElse(Duration.ZERO), targets)))
                 .toList();
-        this.timing = timing;
+        this.longestWait = PATIENCE.plus(waits.longestDeparture(targets));
+        this.longestDeparture = timing.stopTimeout.plus(waits.longestDeparture(targets));
         this.systemd = systemd;
         this.outageMark = outageMark;
         this.period = period.orUntil(systemd::isFinal);
         this.threads = threads;
         this.statusPage = statusPage;
         this.start = period.nanoTime();
-        this.expiry = now().plus(timing.longestTurnWait()).truncatedTo(ChronoUnit.SECONDS);
+        this.expiry = now().plus(longestWait).truncatedTo(ChronoUnit.SECONDS);
     }
 
     /** Returns when the departure may begin. The result is empty if the host must leave every target as in any other stop. */
@@ -99,12 +107,7 @@ public final class TurnWait {
         if (period.isOver()) {
             return Optional.empty();
         }
-        systemd.extendTimeout(
-                timing.longestTurnWait()
-                        .plus(timing.stopTimeout)
-                        .plus(timing.softDrainAndLinger())
-                        .plus(SERVER_STOP),
-                period.timeline());
+        systemd.extendTimeout(longestWait.plus(longestDeparture).plus(SERVER_STOP), period.timeline());
         // This read also finds a peer that leaves in the first slot, and is no longer listed afterwards.
         read(0);
         Optional<Turn> turn = turnWithoutHealthyHost();
@@ -148,7 +151,7 @@ public final class TurnWait {
         Instant begin = Instant.ofEpochMilli(slot * TurnRule.SLOT.toMillis());
         Duration pause = Duration.between(now(), begin)
                 .plusMillis((long) (period.timeline().random() * JITTER_MILLIS));
-        Duration left = timing.longestTurnWait().minus(period.since(start));
+        Duration left = longestWait.minus(period.since(start));
         if (left.compareTo(pause) <= 0) {
             return sleep(left) ? Optional.of(expire()) : Optional.empty();
         }
