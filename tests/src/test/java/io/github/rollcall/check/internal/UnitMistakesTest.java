@@ -122,8 +122,9 @@ class UnitMistakesTest implements Systemd {
     @ParameterizedTest
     @CsvSource({
         "--take-turns, 'unit, followed service, restart policy, region, taking turns, held services'",
-        "--soft-drain, 'unit, followed service, restart policy, region'",
-        "--linger 1m, 'unit, followed service, restart policy, region, stop timeout'"
+        "--linger 1m, 'unit, followed service, restart policy, region, taking turns, held services'",
+        "--no-take-turns --linger 1m, 'unit, followed service, restart policy, region'",
+        "--no-soft-drain --linger 1m, 'unit, followed service, restart policy, region, stop timeout'"
     })
     void theReportHasTheRowsThatApplyToTheOptions(String options, String checks) {
         String unit = "elb-presence@nginx.service";

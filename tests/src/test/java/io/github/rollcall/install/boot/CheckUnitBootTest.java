@@ -106,7 +106,7 @@ class CheckUnitBootTest extends BootScene {
                 .write(
                         "/etc/default/server-with-presence",
                         "ELB_NAME=" + balancer
-                                + "\nSERVER=/root/server --port 80\nROLLCALL_DRAIN_TIMEOUT=3m\nROLLCALL_OPTIONS=--linger 5s\n")
+                                + "\nSERVER=/root/server --port 80\nROLLCALL_DRAIN_TIMEOUT=3m\nROLLCALL_OPTIONS=--no-soft-drain --linger 5s\n")
                 .write("/root/server", "#!/bin/sh\n")
                 .write("/etc/default/lbmanager", etcd)
                 .write(

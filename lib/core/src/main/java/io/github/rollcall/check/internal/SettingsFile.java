@@ -33,6 +33,7 @@ final class SettingsFile {
             "ROLLCALL_JAVA_OPTIONS",
             "ROLLCALL_START_OPTIONS",
             "ROLLCALL_STATE_DIRECTORY",
+            "ROLLCALL_UNIT",
             "ROLLCALL_WATCH_OPTIONS",
             "TARGET_GROUP");
 

@@ -57,7 +57,24 @@ final class StopTimeCheck {
 
     /** Returns true if the command waits for its turn after a signal. */
     boolean takesTurns() {
-        return !exitsByItself() && words.contains("--take-turns");
+        boolean isDefault = followsService() && !words.contains("--no-take-turns") && drainsSoftly();
+        return !exitsByItself() && (isDefault || words.contains("--take-turns"));
+    }
+
+    private boolean followsService() {
+        return sets("ROLLCALL_UNIT=elb-presence@");
+    }
+
+    private boolean drainsSoftly() {
+        return !words.contains("--no-soft-drain")
+                && (runsServer()
+                        || followsService()
+                        || words.contains("--soft-drain")
+                        || words.contains("--take-turns"));
+    }
+
+    private boolean extendsTimeout() {
+        return drainsSoftly() && unit.text("NotifyAccess").matches("main|exec|all");
     }
 
     /** Returns true if the tool runs a server, which must outlive the drain. A job of clustercron has no drain. */
@@ -91,7 +108,7 @@ final class StopTimeCheck {
     }
 
     private Duration needed() {
-        if (exitsByItself()) {
+        if (exitsByItself() || extendsTimeout()) {
             return Duration.ZERO;
         }
         return switch (tool.name()) {
