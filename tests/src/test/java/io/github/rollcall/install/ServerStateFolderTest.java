@@ -43,7 +43,7 @@ class ServerStateFolderTest {
         }
         Map<String, String> settings = Map.of(
                 "ELB_NAME", moto.classic(),
-                "SERVER", "printenv STATE_DIRECTORY",
+                "SERVER", "sh -c 'printenv STATE_DIRECTORY; exit 3'",
                 "STATE_DIRECTORY", String.join(":", folders));
         ToolRunner start =
                 elbPresence.args(unit.toolCommand(settings).stream().skip(1).toArray(String[]::new));
@@ -52,7 +52,7 @@ class ServerStateFolderTest {
         }
         try (MetadataServer metadata = MetadataServer.of(moto.instance().instanceId(), "10.0.0.7")) {
             Run run = start.aws(moto.url()).on(metadata).run();
-            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(run.exit()).as("%s", run).isEqualTo(3);
             return run.out().strip().replace(varLib + "/", "");
         }
     }

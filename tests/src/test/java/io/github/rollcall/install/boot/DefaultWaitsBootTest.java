@@ -38,7 +38,7 @@ class DefaultWaitsBootTest extends TurnScene {
     }
 
     private void theWaitDependsOnTheUnit(Guest guest) {
-        assertThat(checkIn(guest, "-p TimeoutStopSec=16s -p DynamicUser=yes")).contains("a stop waits 8s");
+        assertThat(checkIn(guest, "-p TimeoutStopSec=16s -p User=nobody")).contains("a stop waits 8s");
         assertThat(checkIn(guest, "-p TimeoutStopSec=infinity")).contains("a stop waits 30s");
         assertThat(checkIn(guest, "-p TimeoutStopSec=16s -p NotifyAccess=main")).contains("a stop waits 30s");
         assertThat(checkIn(guest, "-p NotifyAccess=main timeout 1h")).contains("a stop waits 5s");
