@@ -32,5 +32,5 @@ write_files:
       retry bash /run/jbang.sh app setup
       catalog=https://catalog.example.com
       jbang trust add $catalog/
-      retry jbang --fresh install@$catalog/jbang-catalog.json --from /opt/rollcall/jbang-catalog.json clustercron
+      retry jbang --fresh install@$catalog/releases/VERSION --from /opt/rollcall/jbang-catalog.json clustercron
       rm "$0"

@@ -25,7 +25,7 @@ write_files:
       retry bash /run/jbang.sh app setup
       catalog=https://catalog.example.com
       jbang trust add $catalog/
-      release=$catalog/releases/VERSION/jbang-catalog.json
+      release=$catalog/releases/VERSION
       # JBang caches a truncated script. Only --fresh downloads it again, and install does not pass that option on.
       retry jbang --fresh build elb-presence@$release
       retry jbang --fresh install@$release --from $release --systemd elb-presence

@@ -24,9 +24,8 @@ class UnattendedExamplesTest {
 
     @Test
     void userDataRunsJbangWithTheCatalogOfOneVersion() throws IOException {
-        assertThat(find("retry jbang .*elb-presence@.*|release=\\$catalog.*"))
-                .isNotEmpty()
-                .allSatisfy(line -> assertThat(line).containsAnyOf("/releases/", "@$release"));
+        assertThat(find("retry jbang .*@.*|release=\\$catalog.*")).isNotEmpty().allSatisfy(line -> assertThat(line)
+                .containsAnyOf("/releases/", "@$release"));
     }
 
     @Test
