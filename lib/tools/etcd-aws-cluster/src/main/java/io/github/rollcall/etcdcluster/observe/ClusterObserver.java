@@ -134,14 +134,16 @@ public record ClusterObserver(
 
     /**
      * A port that is probed with the wrong scheme lists no members, so the other schemes are tried after such responses. A member
-     * that has served knows its schemes.
+     * that has served knows its schemes, and an endpoint of the options has its own.
      */
     private EtcdUrls schemes(ClusterView known, List<ProbeResult> found, boolean isOffering) {
         EtcdUrls other = SchemeRules.alternative(options, known.urls());
         boolean mayHaveOtherSchemes = !other.equals(known.urls())
                 && known.data().startedMember().isEmpty()
                 && listed(found).findAny().isEmpty()
-                && found.stream().anyMatch(probe -> probe.problem() != null);
+                && found.stream()
+                        .anyMatch(probe ->
+                                probe.problem() != null && !probe.peerUrl().isEmpty());
         List<ProbeResult> evidence = mayHaveOtherSchemes ? probeGroup(known.withUrls(other), isOffering) : found;
         return new SchemeRules(options, known.data(), evidence).urls();
     }
