@@ -6,7 +6,7 @@ import java.util.Map;
  * Java decodes arguments by the locale, and loses the letters that it does not have. So the launchers of this project start it
  * with {@code LC_ALL=C.UTF-8}; what a tool runs gets the locale back that was set before.
  */
-public final class Utf8 {
+final class Utf8 {
     /** The variable in which the launchers keep what {@code LC_ALL} was. */
     private static final String BEFORE = "ROLLCALL_LC_ALL";
 

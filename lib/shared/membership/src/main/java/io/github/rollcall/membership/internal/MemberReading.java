@@ -1,6 +1,5 @@
 package io.github.rollcall.membership.internal;
 
-import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.membership.BalancerKey;
@@ -10,7 +9,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /** The result of one attempt to read a member's health. */
 @NullMarked
@@ -33,12 +31,6 @@ public sealed interface MemberReading {
         /** Returns true if AWS has responded that the load balancer does not exist. */
         public boolean isMissing() {
             return reason == Reason.BALANCER_MISSING;
-        }
-
-        /** Returns true if the request was throttled or got a server error. Both prove that there is a route to AWS. */
-        public boolean isServerFailure() {
-            return AwsErrors.isThrottling(failure)
-                    || (failure.getCause() instanceof AwsServiceException error && error.statusCode() >= 500);
         }
     }
 

@@ -39,13 +39,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of {@code --check} that come from one observation of the group, which is made by the code of a real run. Scripts use
- * {@code upkeep.SetUpCheck} instead. This class is public only because that class is in another package. It can change in any version.
- *
- * @hidden
+ * The rows of {@code --check} that come from one observation of the group, which is made by the code of a real run.
  */
 @NullMarked
-@SuppressWarnings("InvalidBlockTag") // Javadoc allows @hidden on a class, but Error Prone does not know that.
 public final class GroupChecks implements AutoCloseable {
     private final EtcdClusterService service;
     private final Mode mode;
