@@ -50,7 +50,9 @@ class MergedJarDependenciesTest {
             "etcd",
             List.of("io.etcd:jetcd-core"),
             "Docker",
-            List.of("com.github.docker-java:docker-java-core", "com.github.docker-java:docker-java-transport-zerodep"),
+            List.of(
+                    "com.github.docker-java:docker-java-core",
+                    "com.github.docker-java:docker-java-transport-httpclient5"),
             "Status page and metrics",
             List.of("io.prometheus:prometheus-metrics-core", "io.prometheus:prometheus-metrics-exposition-textformats"),
             "Notifying systemd",

@@ -146,8 +146,9 @@ class CatalogTest {
             for (Path jar : jars) {
                 mebibytes += Files.size(jar) / 1024.0 / 1024.0;
             }
-            // etcd-presence needs HttpClient for Docker.
-            String clients = "netty-nio-client|apache5?-client" + (alias.equals("etcd-presence") ? "" : "|httpclient");
+            // etcd-presence and the shell need HttpClient for Docker.
+            String clients =
+                    "netty-nio-client|apache5?-client" + (alias.matches("etcd-presence|shell") ? "" : "|httpclient");
             assertThat(jars).as("no HTTP client beside the JDK's").isNotEmpty().noneMatch(jar -> jar.getFileName()
                     .toString()
                     .matches("(" + clients + ").*"));

@@ -316,7 +316,15 @@ class ClusterCronCacheTest extends ClusterCronScene {
     void anAnswerThatDoesNotKnowAMembersHealthIsNotKept() throws IOException {
         aws.answer("DescribeInstanceHealth", 1, instanceHealth(first, "Unknown", "ELB", "A transient error."));
 
-        assertAsks(2, null);
+        int before = aws.calls(ANY);
+
+        Run run = run(first, "elb", web);
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err())
+                .contains("AWS cannot determine its health right now")
+                .hasLineCount(1);
+        assertThat(aws.calls(ANY) - before).isEqualTo(2);
         assertAsks(0, null);
     }
 

@@ -111,7 +111,7 @@ class ExamplesTest extends ElbPresenceScene {
                         .replace("${LEAVE_ON}", "spot,scale-in")
                         .replace("${LINGER}", "15s")
                         .replace(" $OPTIONS", "")
-                        .replaceAll(" \"\\$+@\"| \\$CLUSTERCRON_\\w+", "")
+                        .replaceAll(" \"\\$+@\"| \\$\\{?CLUSTERCRON_\\w+}?", "")
                         .replace("${KEY}", "elb/us-east-1/web/multiple"));
 
         assertThat(line.find()).isTrue();
