@@ -40,6 +40,25 @@ class ShellCommandTest {
         assertThat(run.out()).isEmpty();
     }
 
+    @Test
+    void aCommandActsInTheAccountAndRegionOfTheScript() throws IOException {
+        Path config = Files.writeString(
+                folder.resolve("config"),
+                "[profile staging]\naws_access_key_id=AKIASTAGING\naws_secret_access_key=x\n");
+        Files.writeString(folder.resolve("task.jsh"), "rc.run(\"env\")\n");
+
+        Run run = ToolRunner.tool("shell")
+                .aws(moto.url())
+                .env("AWS_CONFIG_FILE", config.toString())
+                .args("--profile", "staging", "--region", "eu-west-1", "task.jsh")
+                .start(folder, "");
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.out().lines())
+                .contains("AWS_PROFILE=staging", "AWS_REGION=eu-west-1")
+                .noneMatch(line -> line.startsWith("AWS_ACCESS_KEY_ID="));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aJshFileHasTheEntryPointWithoutTheWordShell(boolean hasDependencies) throws IOException {

@@ -74,7 +74,11 @@ public record ChildProcess(Process process, boolean ownGroup) {
     }
 
     private static ProcessBuilder builder(Redirect output) {
-        return new ProcessBuilder().inheritIO().redirectOutput(output).redirectError(output);
+        ProcessBuilder builder =
+                new ProcessBuilder().inheritIO().redirectOutput(output).redirectError(output);
+        CallerEnvironment.restore(builder.environment());
+        StateFolders.hideOwnFolder(builder.environment());
+        return builder;
     }
 
     private static ChildProcess start(List<String> command, ProcessBuilder builder, boolean ownGroup) {
@@ -83,8 +87,6 @@ public record ChildProcess(Process process, boolean ownGroup) {
         List<String> words = new ArrayList<>(ownGroup ? List.of("/usr/bin/setsid") : List.of());
         words.addAll(command);
         builder.command(words);
-        CallerEnvironment.restore(builder.environment());
-        StateFolders.hideOwnFolder(builder.environment());
         try {
             return new ChildProcess(builder.start(), ownGroup);
         } catch (IOException e) {
