@@ -3,6 +3,7 @@ package io.github.rollcall.tool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.ToolRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,17 @@ class UrlCredentialsTest {
             assertThat(run.exit()).as("%s", run).isEqualTo(64);
             assertThat(run.err()).contains("ETCDCTL_PASSWORD").doesNotContain("hunter2");
         }
+    }
+
+    /** The parser writes its own warnings to the process's stderr, so this test needs a process. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--endpoints=http://root:hunter2\"x@127.0.0.1:9", "http://root:hunter2 x@127.0.0.1:9"})
+    void theParserDoesNotRepeatAPassword(String argument) {
+        ToolRunner.Run run =
+                ToolRunner.withoutJbang("LbManager").args("status", argument).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(64);
+        assertThat(run.err()).doesNotContain("hunter2");
     }
 
     @ParameterizedTest

@@ -2,9 +2,14 @@ package io.github.rollcall.tool;
 
 import java.util.Map;
 import java.util.OptionalInt;
+import picocli.CommandLine;
 
 /** Options with the variables that are their defaults: a {@link Tool}'s own, or a group that commands have by {@code @Mixin}. Not thread-safe. */
 public abstract class OptionGroup {
+    static {
+        // picocli's own warnings repeat an argument, which can contain a password.
+        CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF);
+    }
 
     private Map<String, String> environment = System.getenv();
 

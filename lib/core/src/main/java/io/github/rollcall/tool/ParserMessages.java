@@ -63,10 +63,10 @@ final class ParserMessages {
                 && (command.parent() == null || command.name().equals(commands.get(0)));
         if (!mayBeCommand || commands.contains(word)) {
             boolean isOption = command.findOption("--" + word) != null;
-            return "unexpected argument '" + word + "'" + (isOption ? " (did you mean --" + word + "?)" : "");
+            return "unexpected argument " + Printable.quote(word) + (isOption ? " (did you mean --" + word + "?)" : "");
         }
         List<String> close = error.getSuggestions();
-        return "unknown command '" + word + "': expected one of " + String.join(", ", commands)
+        return "unknown command " + Printable.quote(word) + ": expected one of " + String.join(", ", commands)
                 + (close.isEmpty() ? "" : "; did you mean " + String.join(" or ", close) + "?");
     }
 
@@ -96,8 +96,9 @@ final class ParserMessages {
 
     private String invalid(ArgSpec argument, String value, String original) {
         Class<?> type = argument.auxiliaryTypes()[0];
-        String subject =
-                argument.isOption() ? name(argument) + " is '" + value + "'" : "unexpected argument '" + value + "'";
+        String subject = argument.isOption()
+                ? name(argument) + " is " + Printable.quote(value)
+                : "unexpected argument " + Printable.quote(value);
         if (type.isEnum()) {
             return subject + ": expected one of "
                     + Arrays.stream(type.getEnumConstants())
