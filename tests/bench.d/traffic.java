@@ -106,7 +106,8 @@ class TrafficBench {
                 Contender.boto3(),
                 Contender.withCommand(tool),
                 Contender.unit(tool),
-                Contender.unit(tool, "--no-take-turns"));
+                Contender.unit(tool, "--no-take-turns"),
+                Contender.unit(tool, "--no-soft-drain"));
         boolean isRoot = "root".equals(System.getProperty("user.name"));
         if (!isRoot) {
             System.err.println("skipped, because it needs root: " + Scene.API_DOWN.title());
