@@ -33,7 +33,12 @@ final class Daemons implements AutoCloseable {
         etcd.put("/lbManager/elb/" + Moto.REGION + "/" + web + "/multiple/" + instance, "");
         start("lbmanager", InProcess.script("LbManager").args("--endpoint-url", url(), "--resync", "5s"));
         MetadataServer metadata = opened(MetadataServer.of(instance, "10.0.0.1"));
-        start("elb-presence", InProcess.script("ElbPresence").on(metadata).args("--endpoint-url", url(), "--elb", web));
+        // The metrics of notices have their own table and panels, which OptionalPanelsTest covers.
+        start(
+                "elb-presence",
+                InProcess.script("ElbPresence")
+                        .on(metadata)
+                        .args("--endpoint-url", url(), "--elb", web, "--leave-on", "none"));
         String container = DockerServer.shared().runContainer(Moto.name("web"), "-p", "80");
         open.push(() -> DockerServer.shared().docker("rm", "-f", container));
         start(
