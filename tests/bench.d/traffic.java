@@ -1,5 +1,5 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
-//DESCRIPTION Counts the requests that fail while hosts restart or leave, with and without elb-presence.
+//DESCRIPTION Counts the requests that fail while hosts restart or leave, with and without elb-presence and lbmanager.
 //JAVA 17+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.logging.config.file=/dev/null
@@ -22,16 +22,19 @@
 //SOURCES ../src/main/java/io/github/rollcall/harness/traffic/*.java
 
 import io.github.rollcall.harness.Measurements;
+import io.github.rollcall.harness.ToolCommand;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.traffic.Contender;
 import io.github.rollcall.harness.traffic.Losses;
+import io.github.rollcall.harness.traffic.ManagedFleet;
 import io.github.rollcall.harness.traffic.Scene;
 import io.github.rollcall.harness.traffic.WebFleet;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -52,13 +55,9 @@ class TrafficBench {
     private static final int MOST_AT_ONCE = 12;
     private static final Duration LONGEST_CLIENT_LAG = Duration.ofSeconds(1);
 
-    private record Row(Scene scene, Contender contender) {
-        String name() {
-            return scene.title() + ": " + contender.name();
-        }
-
-        WebFleet.Result play() throws IOException, InterruptedException, ExecutionException {
-            WebFleet.Result result = WebFleet.play(scene, contender);
+    private record Row(String name, Callable<WebFleet.Result> scene) {
+        WebFleet.Result play() throws Exception {
+            WebFleet.Result result = scene.call();
             if (result.clientLag().compareTo(LONGEST_CLIENT_LAG) > 0) {
                 throw new IllegalStateException("the machine is too busy: a request was sent "
                         + result.clientLag().toMillis() + " ms late");
@@ -100,6 +99,26 @@ class TrafficBench {
     }
 
     private static List<Row> rows(Pattern selection) {
+        return Stream.concat(ofElbPresence(), ofLbManager())
+                .filter(row -> selection.matcher(row.name()).find())
+                .toList();
+    }
+
+    private static Stream<Row> ofLbManager() {
+        ToolRunner tool = ToolRunner.bundled("lbmanager");
+        String immediately = "--policy sync --switch-timeout 0";
+        return Stream.of(ManagedFleet.Change.values())
+                .flatMap(change -> Stream.of(
+                        row(change, "no tool", Optional.empty()),
+                        row(change, "lbmanager", Optional.of(tool)),
+                        row(change, "lbmanager " + immediately, Optional.of(tool.args(immediately.split(" ", -1))))));
+    }
+
+    private static Row row(ManagedFleet.Change change, String contender, Optional<ToolCommand> tool) {
+        return new Row(change.title() + ": " + contender, () -> ManagedFleet.play(change, tool));
+    }
+
+    private static Stream<Row> ofElbPresence() {
         ToolRunner tool = ToolRunner.bundled("elb-presence");
         List<Contender> contenders = List.of(
                 Contender.NO_TOOL,
@@ -114,9 +133,9 @@ class TrafficBench {
         }
         return Stream.of(Scene.values())
                 .filter(scene -> isRoot || scene != Scene.API_DOWN)
-                .flatMap(scene -> contenders.stream().map(contender -> new Row(scene, contender)))
-                .filter(row -> selection.matcher(row.name()).find())
-                .toList();
+                .flatMap(scene -> contenders.stream()
+                        .map(contender -> new Row(
+                                scene.title() + ": " + contender.name(), () -> WebFleet.play(scene, contender))));
     }
 
     private static void add(Measurements measured, String row, WebFleet.Result result) {

@@ -27,11 +27,14 @@ final class TargetGroupFollower implements AutoCloseable {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final Future<?> polling;
 
-    /** Follows the present members of the group. Their IDs are the names of HAProxy's servers. */
-    TargetGroupFollower(Balancer group, Haproxy haproxy) {
+    /** Follows the present members of the group, and these future members. Their IDs are the names of HAProxy's servers. */
+    TargetGroupFollower(Balancer group, Haproxy haproxy, String... futureMembers) {
         this.group = group.healthyAfter(PROPAGATION);
         this.haproxy = haproxy;
         group.registered().forEach(member -> seen.put(member.id(), group.state(member)));
+        for (String id : futureMembers) {
+            seen.put(id, Balancer.State.ABSENT);
+        }
         polling = thread.scheduleWithFixedDelay(this::poll, 0, 100, TimeUnit.MILLISECONDS);
     }
 
@@ -39,7 +42,9 @@ final class TargetGroupFollower implements AutoCloseable {
         long now = System.nanoTime();
         seen.replaceAll((id, previous) -> {
             Balancer.State state = group.state(id);
-            if (state != previous) {
+            // A new member gets no requests during its first health checks.
+            boolean isNew = previous == Balancer.State.ABSENT && state == Balancer.State.INITIAL;
+            if (state != previous && !isNew) {
                 pending.add(new Change(now + PROPAGATION.toNanos(), id, state));
             }
             return state;
