@@ -350,7 +350,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         shop.compose(file, "--project-directory", site.toString(), "up", "--detach");
 
         assertThat(checked(file, "--no-target").row("files").result()).isEqualTo("failed");
-        assertThat(exits(78, deploying(file, "--no-target"))).contains("with --project-directory");
+        assertThat(exits(78, deploying(file, "--no-target"))).contains("give --project-directory " + site);
         exits(0, deploying(file, "--no-target", "--linger=0s", "--project-directory=" + site));
 
         assertThat(daemon.docker("exec", "shop-api-2", "/bin/busybox", "cat", "/uploads/photo"))

@@ -54,6 +54,25 @@ class MountRulesTest {
                 new InspectedReplica().project(old), new InspectedReplica().project(next), false, options, expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            bind:/a/d:/data    | bind:/b/d:/data    |                     | refusal: give --project-directory /a
+            bind:/a/d:/data    | bind:/b/d:/data    | --project-directory |
+            bind:/a/d:/data:ro | bind:/b/d:/data:ro |                     |
+            bind:/srv:/data    | bind:/srv:/data    |                     |
+            """)
+    void aReleaseInAnotherFolder(String old, String next, String options, String expected) {
+        assertVerdict(
+                new InspectedReplica().project("/a /a/c.yaml").mount(old),
+                new InspectedReplica().project("/b /b/c.yaml").mount(next),
+                true,
+                options,
+                expected);
+    }
+
     private static void assertVerdict(
             InspectedReplica old, InspectedReplica next, boolean hasReplicaCount, String options, String expected) {
         MountRules rules = new MountRules(

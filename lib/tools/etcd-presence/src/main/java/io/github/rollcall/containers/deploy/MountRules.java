@@ -29,10 +29,13 @@ record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, D
                         .flatMap(Function.identity()));
     }
 
-    /** The project's folder has the .env file, and is the base of every relative path. */
+    /**
+     * The project's folder has the .env file, and is the base of every relative path. Each release may have its own folder, unless
+     * the service writes below it.
+     */
     private Optional<Objection> projectFolder(Replica replica) {
         String folder = replica.origin().folder();
-        if (!replica.origin().hasSeparateFolder()
+        if (!(replica.origin().hasSeparateFolder() || movesWrittenData(replica))
                 || folder.equals(release.origin().folder())
                 || request.chosenFiles().contains("--project-directory")) {
             return Optional.empty();
@@ -41,7 +44,15 @@ record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, D
                 "files",
                 "the old replicas have the project folder " + folder + ", and the new replicas would have "
                         + release.origin().folder(),
-                "name the project folder of this release with --project-directory"));
+                "to keep the paths of the service, give --project-directory " + folder
+                        + ". If its data has moved, give the new folder instead"));
+    }
+
+    private boolean movesWrittenData(Replica replica) {
+        return replica.mounts().stream()
+                .filter(before -> before.kind() == Mount.Kind.BIND && before.isWritable())
+                .anyMatch(before ->
+                        release.mounts().stream().anyMatch(next -> before.mayShare(next) && !before.hasSourceOf(next)));
     }
 
     private Stream<Objection> lostData(Replica replica) {
