@@ -148,6 +148,7 @@ class ExistingMembersTest {
             await().until(() -> aws.calls("RegisterTargets").size() == 1
                     && aws.calls("DescribeTargetHealth").size() > 4);
             assertThat(members()).as("%s", daemon).containsExactly("i-1", "i-2", "i-3");
+            assertThat(lbmanager("status").run().out()).contains("i-1").doesNotContain("before the first key");
 
             api.passHealthChecks("i-3");
 

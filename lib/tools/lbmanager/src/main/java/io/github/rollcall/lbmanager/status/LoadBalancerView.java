@@ -5,6 +5,7 @@ import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot;
 import io.github.rollcall.lbmanager.reconcile.Observation;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.membership.MemberClass;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Comparator;
@@ -35,11 +36,14 @@ public final class LoadBalancerView {
         Set<Member> desired =
                 actual.map(known -> known.complete(keys.members())).orElse(keys.members());
         Set<Member> registered = actual.map(Observation.Members::members).orElse(Set.of());
+        Set<Member> existing = keys.memberClass() == MemberClass.SINGLE
+                ? Set.of()
+                : state.record().existing();
         List<Status.Member> members = Stream.of(desired, registered, health.keySet())
                 .flatMap(Set::stream)
                 .distinct()
                 .sorted(Comparator.comparing(Member::toString))
-                .map(member -> member(state, member, desired, health.get(member)))
+                .map(member -> member(state, member, desired, existing, health.get(member)))
                 .toList();
         String summary =
                 (keys.members().isEmpty() ? NO_KEYS : keys.memberClass().word()) + ", " + desired.size() + " desired, "
@@ -55,9 +59,13 @@ public final class LoadBalancerView {
     }
 
     private static Status.Member member(
-            LoadBalancerSnapshot state, Member member, Set<Member> desired, @Nullable MemberHealth health) {
+            LoadBalancerSnapshot state,
+            Member member,
+            Set<Member> desired,
+            Set<Member> existing,
+            @Nullable MemberHealth health) {
         boolean isDesired = desired.contains(member);
-        boolean isExisting = !isDesired && state.record().existing().contains(member);
+        boolean isExisting = !isDesired && existing.contains(member);
         Optional<Boolean> isRegistered =
                 state.observation().known().map(known -> known.members().contains(member));
         RollcallException refusal = state.refusals().reasons().get(member);
