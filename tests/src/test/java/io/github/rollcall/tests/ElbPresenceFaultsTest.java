@@ -156,8 +156,9 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
     void startedWhileTheMetadataServiceIsAwayItWaitsSayingSoOnce(MetadataServer.Mood mood) {
         String web = moto.classic();
         metadata.is(mood);
-        Run run = closedAfterwards(
-                        withDefaultMetadataTimeout("--elb", web, "-v").start())
+        // The reader of the notices reports the outage separately.
+        Run run = closedAfterwards(withDefaultMetadataTimeout("--elb", web, "-v", "--leave-on", "none")
+                        .start())
                 .says("still failing");
         assertThat(run.count("warning: ")).isOne();
 
