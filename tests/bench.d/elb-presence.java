@@ -166,18 +166,18 @@ class ElbPresenceBench {
     /** Runs the tool with and without polling side by side, so that both are measured over the same idle period. */
     private static Measurements notices(TlsFront aws, Moto moto, String id, int runs) throws InterruptedException {
         Measurements measured = new Measurements();
-        String plainName = "without --leave-on";
-        String pollingName = "--leave-on spot,scale-in";
+        String plainName = "--leave-on none";
+        String pollingName = "no options";
         for (int run = 1; run <= runs; run++) {
             System.err.printf("run %d: Spot notice%n", run);
             String web = moto.classic();
             try (MetadataServer metadata = MetadataServer.of(id, "10.0.0.1").targetState("InService")) {
                 ToolRunner tool =
                         aws.serving(ToolRunner.bundled("elb-presence")).on(metadata);
-                try (Run plain = tool.args("--elb", moto.classic()).start().says("ready");
-                        Run polling = tool.args("--elb", web, "--leave-on", "spot,scale-in")
+                try (Run plain = tool.args("--elb", moto.classic(), "--leave-on", "none")
                                 .start()
-                                .says("ready")) {
+                                .says("ready");
+                        Run polling = tool.args("--elb", web).start().says("ready")) {
                     Thread.sleep(2_000);
                     double plainCpu = Measurements.cpu(plain.handle());
                     double pollingCpu = Measurements.cpu(polling.handle());
