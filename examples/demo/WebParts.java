@@ -26,7 +26,8 @@ final class WebParts {
     void cron() {
         List<Node> nodes = fleet.nodes();
         String store = "--store s3://" + fleet.addBucket("jobs") + "/cron";
-        String job = jbang + " clustercron -v --job report --slot 1d " + store + " \\\n    asg self echo \"the report\"";
+        String job =
+                jbang + " clustercron -v --job report --slot 1d " + store + " \\\n    asg self echo \"the report\"";
         page.text(
                 "Every node has the same line in its crontab. The first healthy node of the group, in alphabetical order"
                         + " of the instance IDs, is the master and runs the job. On the other nodes the exit code is 1:");
