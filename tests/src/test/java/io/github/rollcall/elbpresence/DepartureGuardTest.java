@@ -108,6 +108,42 @@ class DepartureGuardTest {
     }
 
     @Test
+    void afterThrottlingNeitherTheChecksNorTheStopMakeARequest() {
+        Run run = leaveFor("termination", "");
+        aws.throttle(HEALTH, ofSeconds(35));
+        time.sleep(ofSeconds(40));
+        int before = aws.calls(StrictAws.ANY).size();
+
+        time.sleep(ofMinutes(9));
+        secondsToStop(run);
+
+        assertThat(aws.calls(StrictAws.ANY)).hasSize(before);
+        assertThat(run.exitCode()).isZero();
+    }
+
+    @Test
+    void theChecksResumeTenMinutesAfterThrottling() {
+        leaveFor("termination", "");
+        aws.throttle(HEALTH, ofSeconds(35));
+        registerAgain();
+
+        time.sleep(ofMinutes(12));
+
+        assertThat(api.state(ID).isRegistered()).isFalse();
+    }
+
+    @Test
+    void aRegistrationThatWasSeenIsUndoneDespiteThrottling() {
+        leaveFor("spot", "");
+        aws.throttle(DEREGISTER, ofSeconds(35));
+        registerAgain();
+
+        time.sleep(ofSeconds(70));
+
+        assertThat(api.state(ID).isRegistered()).isFalse();
+    }
+
+    @Test
     void theStopNeedsNoRead() {
         Run run = leaveFor("spot", "");
         aws.deny(HEALTH);

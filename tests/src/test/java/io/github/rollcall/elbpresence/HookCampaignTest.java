@@ -20,7 +20,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Seeded campaigns against the strict stand-in. {@code -Drollcall.seed=N} replays one seed. */
 @Tag(Tier.SLOW)
@@ -66,12 +66,12 @@ class HookCampaignTest {
         }
     }
 
-    @ParameterizedTest(name = "deregistration delay {0} s")
-    @ValueSource(ints = {30, 300})
-    void aFleetLeavesAtOnceAndNoInstanceIsReleasedEarly(int delay) {
+    @ParameterizedTest(name = "deregistration delay {0} s, shutdown {1} s after the hook")
+    @CsvSource({"30, 10", "30, 3600", "300, 10", "300, 3600"})
+    void aFleetLeavesAtOnceAndNoInstanceIsReleasedEarly(int delay, int untilShutdown) {
         int size = Tier.size(100, 1_000);
-        FleetDeparture fleet = FleetDeparture.simulate(1, size, Duration.ofSeconds(delay), Duration.ofMinutes(5));
-        System.out.println(size + " instances, delay " + delay + " s: " + fleet);
+        FleetDeparture fleet = FleetDeparture.simulate(1, size, Duration.ofSeconds(delay), Duration.ofMinutes(5), Duration.ofSeconds(untilShutdown));
+        System.out.printf("%d instances, delay %d s, shutdown after %d s: %s%n", size, delay, untilShutdown, fleet);
 
         assertThat(fleet.violations()).isEmpty();
         // These times are simulated. The margin is a fifth of the shortest possible time for 1,000 instances.

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * The measurements of a simulated fleet whose instances run elb-presence with a termination hook and leave at once.
@@ -28,8 +29,12 @@ public record FleetDeparture(
         return Duration.ofMillis(Math.max(0, instances - 20) * 250L);
     }
 
-    /** Starts the fleet, scales it in, and returns when every instance is terminated. */
-    public static FleetDeparture simulate(long seed, int size, Duration delay, Duration hookTimeout) {
+    /**
+     * Starts the fleet, scales it in, and returns when every hook is completed.
+     *
+     * @param untilShutdown how long an instance keeps running after its hook is completed, for example because of another hook
+     */
+    public static FleetDeparture simulate(long seed, int size, Duration delay, Duration hookTimeout, Duration untilShutdown) {
         try (Simulation simulation = new Simulation(seed)) {
             StrictAws aws = new StrictAws(simulation).lag(Duration.ZERO, Duration.ofSeconds(4));
             Balancer api = aws.targetGroup("api").deregistrationDelay(delay);
@@ -37,19 +42,20 @@ public record FleetDeparture(
             SimulatedPresence tool =
                     new SimulatedPresence(simulation, aws, "--target-group api:8080 --termination-hook drain");
             List<ScalingInstance> fleet = new ArrayList<>();
+            Map<String, SimulatedPresence.Run> daemons = new HashMap<>();
             for (int i = 0; i < size; i++) {
                 fleet.add(group.instance("i-" + i));
                 api.with("i-" + i);
-                tool.daemon(fleet.get(i));
+                daemons.put("i-" + i, tool.daemon(fleet.get(i)));
                 simulation.sleep(Duration.ofMillis(500));
             }
             simulation.sleep(Duration.ofMinutes(1));
-            return scaleIn(simulation, aws, api, fleet);
+            return scaleIn(simulation, aws, api, fleet, id -> simulation.after(untilShutdown, daemons.get(id)::stop));
         }
     }
 
     private static FleetDeparture scaleIn(
-            Simulation simulation, StrictAws aws, Balancer api, List<ScalingInstance> fleet) {
+            Simulation simulation, StrictAws aws, Balancer api, List<ScalingInstance> fleet, Consumer<String> released) {
         Duration start = aws.elapsed();
         int callsBefore = aws.calls(StrictAws.ANY).size();
         Map<String, Duration> deregistered = new HashMap<>();
@@ -60,6 +66,7 @@ public record FleetDeparture(
                 deregistered.putIfAbsent(call.caller(), call.time().minus(start));
             } else if (call.isAccepted() && call.operation().equals("CompleteLifecycleAction")) {
                 completed.put(call.caller(), call.time().minus(start));
+                released.accept(call.caller());
                 if (api.state(call.caller()) != Balancer.State.ABSENT) {
                     violations.add(call.caller() + " was released while " + api.state(call.caller()));
                 }

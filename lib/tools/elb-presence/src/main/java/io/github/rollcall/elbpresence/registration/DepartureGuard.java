@@ -24,6 +24,8 @@ public final class DepartureGuard {
     /** The health is read this often, both here and for {@code --http}. */
     public static final Duration INTERVAL = Duration.ofSeconds(30);
 
+    private static final Duration PAUSE_AFTER_THROTTLING = Duration.ofMinutes(10);
+
     private static final int JITTER_MILLIS = 3_000;
 
     private final TargetRoute route;
@@ -58,14 +60,17 @@ public final class DepartureGuard {
     }
 
     /**
-     * Checks the target twice a minute until the period is over, or less often while AWS throttles.
+     * Checks the target twice a minute until the period is over, except after AWS has throttled.
      *
      * @param hasStatusPage whether the health is read under every notice
      * @param isHeldByHook whether a termination hook keeps the instance running
      */
     public void watch(Period period, boolean hasStatusPage, BooleanSupplier isHeldByHook) {
         Polling polling = Polling.ofReads(target::random);
-        while (period.sleep(polling.isThrottled() ? INTERVAL.plus(polling.nextPause()) : jittered())) {
+        while (period.sleep(jittered())) {
+            if (yieldsToOthers()) {
+                continue;
+            }
             try {
                 // Before a hook is completed, the departure reads the target itself, and repeats the drain and the
                 // linger.
@@ -87,13 +92,21 @@ public final class DepartureGuard {
         }
     }
 
+    /**
+     * Returns true if this guard must make no request. All instances of an account share AWS's limit, so precautions of those that have
+     * left would delay the deregistrations and drains of a large scale-in. A registration that was seen is still undone.
+     */
+    private boolean yieldsToOthers() {
+        return !isRegistered && target.wasThrottledWithin(PAUSE_AFTER_THROTTLING);
+    }
+
     private Duration jittered() {
         return INTERVAL.minusMillis((long) (target.random() * JITTER_MILLIS));
     }
 
     /** Deregisters the instance once more at the stop, because AWS may not show a new registration yet. */
     public void deregisterAtStop(Period period) {
-        if (route.sinceDeregistration().isEmpty()) {
+        if (route.sinceDeregistration().isEmpty() || yieldsToOthers()) {
             return;
         }
         try {

@@ -74,6 +74,8 @@ public final class Target {
     /** This is when a registration was sent that has not been seen in service since. */
     private volatile OptionalLong registeredAt = OptionalLong.empty();
 
+    private volatile OptionalLong throttledAt = OptionalLong.empty();
+
     /**
      * Creates a target without making a call.
      *
@@ -103,6 +105,9 @@ public final class Target {
         try {
             return request.apply(cached == null ? resolve() : cached);
         } catch (RollcallException e) {
+            if (AwsErrors.isThrottling(e)) {
+                throttledAt = OptionalLong.of(timeline.nanoTime());
+            }
             if (!AwsErrors.isNotFound(e)) {
                 throw e;
             }
@@ -113,6 +118,12 @@ public final class Target {
             }
             return call(request);
         }
+    }
+
+    /** Returns true if AWS has throttled a call for this target within that time. */
+    public boolean wasThrottledWithin(Duration time) {
+        OptionalLong last = throttledAt;
+        return last.isPresent() && timeline.since(last.getAsLong()).compareTo(time) < 0;
     }
 
     /** A load balancer that does not exist has no members, whatever it reported earlier. */
