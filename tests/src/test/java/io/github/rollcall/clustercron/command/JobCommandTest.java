@@ -40,6 +40,13 @@ class JobCommandTest {
                 "rm x[0-9]",
                 "rm x{a,b}",
                 "a # b",
+                "a&&b;c",
+                "a& b",
+                "(a&)",
+                "a 2>&1 <&- &>b |& c",
+                "a; B=c d",
+                "a $# ${#b} c#d",
+                "curl 'http://h/?a=1&b=2' '#ops' \"a=1;b=2\"",
                 "! a",
                 "a 'b c'",
                 "a \"b\"",
@@ -98,6 +105,20 @@ class JobCommandTest {
     void anOperatorAfterSshIsRefused(String line) {
         assertThat(ofTimer(line).refusal().orElseThrow())
                 .hasMessageContaining("ARGUMENTS 'COMMAND'")
+                .hasMessageNotContaining("secret");
+    }
+
+    /** Bash would run each line with a shorter argument, and exit with 0. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "curl http://h/cron?key=secret&task=digest",
+                "load Server=db;Password=secret",
+                "notify --channel #secret --send"
+            })
+    void anArgumentThatBashWouldCutIsRefused(String line) {
+        assertThat(ofTimer(line).refusal().orElseThrow())
+                .hasMessageContaining("quote that argument")
                 .hasMessageNotContaining("secret");
     }
 

@@ -24,6 +24,9 @@ public final class JobCommand {
     private static final Pattern SPECIAL = Pattern.compile("[|&;<>()`\n$\\\\\"'*?\\[\\]#~{}!]|^[^\\s=]*+=");
 
     private static final Pattern OPERATOR = Pattern.compile("[|&;<>()`\n]");
+    /** Matches the start of a part that a shell would cut off an argument, as in {@code ?a=1&b=2}, {@code a=1;b=2} and {@code #ops}. */
+    private static final Pattern CUT = Pattern.compile("[^\\s&|<>]&[^\\s&>)]|\\S;[\\w.-]++=|[ \\t]#\\S");
+
     private static final Pattern QUOTED = Pattern.compile("(?s)\\\\.|'[^']*+'|\"(?:\\\\.|[^\"\\\\]++)*+\"");
 
     private final List<String> given;
@@ -103,6 +106,11 @@ public final class JobCommand {
                             + " or for this node's shell",
                     "write " + program + " ARGUMENTS 'COMMAND' to pass all of it to " + program
                             + ", or bash -o pipefail -c 'LINE' to run the rest on this node");
+        }
+        if (CUT.matcher(unquoted(line.orElseThrow())).find()) {
+            return refused(
+                    "an unquoted &, ; or # seems to be a part of an argument, and bash would cut the argument there",
+                    "quote that argument. If the character is meant for the shell, put a space after it");
         }
         return path.hasProgram(BASH)
                 ? Optional.empty()
