@@ -44,8 +44,14 @@ record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, D
                 "files",
                 "the old replicas have the project folder " + folder + ", and the new replicas would have "
                         + release.origin().folder(),
-                "to keep the paths of the service, give --project-directory " + folder
-                        + ". If its data has moved, give the new folder instead"));
+                keepingPaths(replica) + ". If the data has moved, give --project-directory with the new folder"));
+    }
+
+    /** With the old folder and without {@code --file}, Compose would read the files of the old release. */
+    private static String keepingPaths(Replica replica) {
+        return replica.origin().hasSeparateFolder()
+                ? "to keep the paths of the service, give --project-directory " + replica.origin().folder() + ", and --file for each Compose file"
+                : "write the absolute path of the present data into each writable bind mount of the Compose file";
     }
 
     private boolean movesWrittenData(Replica replica) {
