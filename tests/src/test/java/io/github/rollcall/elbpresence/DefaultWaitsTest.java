@@ -15,6 +15,7 @@ import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.tool.internal.SystemdStop;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -94,6 +95,22 @@ class DefaultWaitsTest {
         api.protocol("TCP").deregistrationDelay(ofSeconds(delay));
 
         assertThat(stop(serve(UNIT))).isEqualTo(new Exit(0, 5));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"api, true", "green, false"})
+    void theOnlyHostStaysOnlyInATargetThatItsSettingsStillName(String next, boolean stays) {
+        SimulatedPresence tool = new ShippedUnit(root).follows(new SimulatedPresence(time, aws, UNIT.strip()));
+        Map<String, String> variables = new HashMap<>(tool.timing().variables());
+        variables.put("TARGET_GROUP", "api");
+        tool.timing().readEnvironment(variables);
+        Run run = tool.daemon(instance);
+        time.sleep(ofMinutes(1));
+        new ShippedUnit(root).reportRestart("\n" + next + "\n");
+
+        assertThat(signal(run).code()).isZero();
+
+        assertThat(api.state(ID).isRegistered()).isEqualTo(stays);
     }
 
     @ParameterizedTest

@@ -36,7 +36,11 @@ record ShippedUnit(Path root) {
 
     /** Does what the unit's {@code ExecStop=} does in a restart. */
     void reportRestart() {
-        write("run/rollcall-restart-" + INVOCATION, "");
+        reportRestart("");
+    }
+
+    void reportRestart(String settings) {
+        write("run/rollcall-restart-" + INVOCATION, settings);
     }
 
     void reportFinalStop() {

@@ -41,6 +41,18 @@ class TakeTurnsBootTest extends TurnScene {
 
     @Test
     @Tag(Tier.LONG)
+    void theOnlyHostLeavesATargetThatItsSettingsNoLongerName() throws IOException {
+        Host host = boot("192.0.2.10", WebScene.UNIT, "nginx");
+        String restart = "systemctl --no-block restart nginx";
+        host.guest().sh("sed -i 's/^TARGET_GROUP=.*/TARGET_GROUP=green/' /etc/default/elb-presence-nginx");
+
+        assertThat(host.stopBy(restart)).contains(WAITING).doesNotContain("stays registered");
+
+        assertThat(balancer.registered()).isEmpty();
+    }
+
+    @Test
+    @Tag(Tier.LONG)
     void theCheckWarnsAboutAUnitWithoutItsStopCommands() throws IOException {
         Guest guest = boot("192.0.2.10", WebScene.UNIT, "nginx").guest();
         String check = "elb-presence --check-unit " + WebScene.UNIT + " || true";

@@ -1,8 +1,10 @@
 package io.github.rollcall.tool.internal;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -55,6 +57,15 @@ public final class SystemdStop {
     /** Returns true if the unit has reported a restart, and no final stop has replaced it. */
     public boolean isRestart() {
         return has(RESTART_MARK) && !isFinal();
+    }
+
+    /** Returns the lines of the restart's mark, or none if it is missing or unreadable. */
+    public List<String> restartReport() {
+        try {
+            return Files.readAllLines(Path.of(root.toString(), RESTART_MARK + invocation.orElse("")));
+        } catch (IOException e) {
+            return List.of();
+        }
     }
 
     /**

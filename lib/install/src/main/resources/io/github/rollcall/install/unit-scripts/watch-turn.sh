@@ -152,7 +152,8 @@ watch_wait() {
 
 ! takes_no_turns || exit 0
 exit_if_final_stop
-touch "/run/rollcall-restart-$INVOCATION_ID"
+# systemd has read the settings again for this script. The tool leaves each target that they no longer name.
+printf '%s\n' "${ELB_NAME:-}" "${TARGET_GROUP:-}" >"/run/rollcall-restart-$INVOCATION_ID"
 
 # systemd sends SIGTERM when this script returns. The watcher must continue, because a stop can still replace the restart.
 trap "" TERM

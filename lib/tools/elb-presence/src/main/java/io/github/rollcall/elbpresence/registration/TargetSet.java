@@ -53,10 +53,9 @@ public final class TargetSet {
     }
 
     public void add(List<String> names, List<TargetGroupClient.Ref> groups) {
-        names.forEach(name -> add("elb/" + name, () -> ClassicLoadBalancer.named(aws, name)));
+        names.forEach(name -> add(Target.labelOf(name), () -> ClassicLoadBalancer.named(aws, name)));
         for (TargetGroupClient.Ref group : groups) {
-            String label = "tg/" + group + (group.region() == null ? "" : "@" + group.region());
-            otherPorts.add(add(label, () -> TargetGroupClient.find(aws, group)), group);
+            otherPorts.add(add(Target.labelOf(group), () -> TargetGroupClient.find(aws, group)), group);
         }
     }
 

@@ -9,6 +9,7 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.PortHealth;
+import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.loadbalancer.internal.MemberListing;
 import io.github.rollcall.loadbalancer.internal.NetworkGroups;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
@@ -97,6 +98,14 @@ public final class Target {
         this.changes = changes;
         this.departure = new DepartureMark(environment, label);
         this.timeline = timeline;
+    }
+
+    public static String labelOf(String classicLoadBalancer) {
+        return "elb/" + classicLoadBalancer;
+    }
+
+    public static String labelOf(TargetGroupClient.Ref group) {
+        return "tg/" + group + (group.region() == null ? "" : "@" + group.region());
     }
 
     /** Makes a call. If the load balancer is not found, looks it up once more, because it may have been recreated. */

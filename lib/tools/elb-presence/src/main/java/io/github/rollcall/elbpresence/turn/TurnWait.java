@@ -61,6 +61,7 @@ public final class TurnWait {
     private final List<TargetTurn> targets;
     private final Duration longestDeparture;
     private final Duration longestWait;
+    private final Map<String, String> variables;
     private final SystemdStop systemd;
     private final OutageMark outageMark;
     private final Period period;
@@ -93,6 +94,7 @@ public final class TurnWait {
                 .toList();
         this.longestWait = PATIENCE.plus(waits.longestDeparture(targets));
         this.longestDeparture = timing.stopTimeout.plus(waits.longestDeparture(targets));
+        this.variables = timing.variables();
         this.systemd = systemd;
         this.outageMark = outageMark;
         this.period = period.orUntil(systemd::isFinal);
@@ -125,8 +127,11 @@ public final class TurnWait {
                     period.since(start));
             return Optional.empty();
         }
-        turn.get().kept.forEach(target -> target.log().info("the instance stays registered, so it is not drained"));
-        return turn;
+        Set<String> dropped = DroppedTargets.of(variables, systemd.restartReport());
+        Set<Target> kept = new LinkedHashSet<>(turn.get().kept);
+        kept.removeIf(target -> dropped.contains(target.label()));
+        kept.forEach(target -> target.log().info("the instance stays registered, so it is not drained"));
+        return Optional.of(new Turn(kept, turn.get().deregistered));
     }
 
     /** Returns the verdicts of the targets that respond in time. */
