@@ -59,7 +59,7 @@ class MountRulesTest {
             delimiter = '|',
             textBlock =
                     """
-            bind:/a/d:/data    | bind:/b/d:/data    |                     | refusal: write the absolute path of the present data
+            bind:/a/d:/data    | bind:/b/d:/data    |                     | refusal: Then give --project-directory /b
             bind:/a/d:/data    | bind:/b/d:/data    | --project-directory |
             bind:/a/d:/data:ro | bind:/b/d:/data:ro |                     |
             bind:/srv:/data    | bind:/srv:/data    |                     |

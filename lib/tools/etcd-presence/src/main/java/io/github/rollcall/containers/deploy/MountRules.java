@@ -44,14 +44,17 @@ record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, D
                 "files",
                 "the old replicas have the project folder " + folder + ", and the new replicas would have "
                         + release.origin().folder(),
-                keepingPaths(replica) + ". If the data has moved, give --project-directory with the new folder"));
+                remedy(replica)));
     }
 
     /** With the old folder and without {@code --file}, Compose would read the files of the old release. */
-    private static String keepingPaths(Replica replica) {
+    private String remedy(Replica replica) {
         return replica.origin().hasSeparateFolder()
-                ? "to keep the paths of the service, give --project-directory " + replica.origin().folder() + ", and --file for each Compose file"
-                : "write the absolute path of the present data into each writable bind mount of the Compose file";
+                ? "to keep the paths of the service, give --project-directory "
+                        + replica.origin().folder()
+                        + ", and --file for each Compose file. If its data has moved, give the new folder instead"
+                : "make sure that each writable bind mount leads to the service's data, for example through a link. Then give --project-directory "
+                        + release.origin().folder();
     }
 
     private boolean movesWrittenData(Replica replica) {
