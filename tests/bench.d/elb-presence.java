@@ -130,8 +130,8 @@ class ElbPresenceBench {
             for (int delay : new int[] {30, 300}) {
                 String who = "deregistration delay " + delay + " s";
                 System.err.printf("seed %d: %s%n", seed, who);
-                FleetDeparture fleet =
-                        FleetDeparture.simulate(seed, size, Duration.ofSeconds(delay), Duration.ofMinutes(5), Duration.ofSeconds(10));
+                FleetDeparture fleet = FleetDeparture.simulate(
+                        seed, size, Duration.ofSeconds(delay), Duration.ofMinutes(5), Duration.ofSeconds(10));
                 measured.add(who, "all deregistered s", fleet.deregistered().toMillis() / 1e3);
                 measured.add(
                         who, "times the shortest possible", fleet.deregistered().toMillis() / 1e3 / shortest);

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Seeded campaigns against the strict stand-in. {@code -Drollcall.seed=N} replays one seed. */
 @Tag(Tier.SLOW)
@@ -70,7 +70,8 @@ class HookCampaignTest {
     @CsvSource({"30, 10", "30, 3600", "300, 10", "300, 3600"})
     void aFleetLeavesAtOnceAndNoInstanceIsReleasedEarly(int delay, int untilShutdown) {
         int size = Tier.size(100, 1_000);
-        FleetDeparture fleet = FleetDeparture.simulate(1, size, Duration.ofSeconds(delay), Duration.ofMinutes(5), Duration.ofSeconds(untilShutdown));
+        FleetDeparture fleet = FleetDeparture.simulate(
+                1, size, Duration.ofSeconds(delay), Duration.ofMinutes(5), Duration.ofSeconds(untilShutdown));
         System.out.printf("%d instances, delay %d s, shutdown after %d s: %s%n", size, delay, untilShutdown, fleet);
 
         assertThat(fleet.violations()).isEmpty();

@@ -34,7 +34,8 @@ public record FleetDeparture(
      *
      * @param untilShutdown how long an instance keeps running after its hook is completed, for example because of another hook
      */
-    public static FleetDeparture simulate(long seed, int size, Duration delay, Duration hookTimeout, Duration untilShutdown) {
+    public static FleetDeparture simulate(
+            long seed, int size, Duration delay, Duration hookTimeout, Duration untilShutdown) {
         try (Simulation simulation = new Simulation(seed)) {
             StrictAws aws = new StrictAws(simulation).lag(Duration.ZERO, Duration.ofSeconds(4));
             Balancer api = aws.targetGroup("api").deregistrationDelay(delay);
@@ -55,7 +56,11 @@ public record FleetDeparture(
     }
 
     private static FleetDeparture scaleIn(
-            Simulation simulation, StrictAws aws, Balancer api, List<ScalingInstance> fleet, Consumer<String> released) {
+            Simulation simulation,
+            StrictAws aws,
+            Balancer api,
+            List<ScalingInstance> fleet,
+            Consumer<String> released) {
         Duration start = aws.elapsed();
         int callsBefore = aws.calls(StrictAws.ANY).size();
         Map<String, Duration> deregistered = new HashMap<>();
