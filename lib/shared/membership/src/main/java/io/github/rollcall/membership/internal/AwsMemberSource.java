@@ -64,16 +64,6 @@ public final class AwsMemberSource implements MemberSource {
         return Route53Reads.isInSync(route53(name), changeId);
     }
 
-    @Override
-    public boolean exists(BalancerKey key) {
-        if (key.type() != BalancerType.ELB) {
-            return find(key).isPresent();
-        }
-        return ifFound(() -> AwsErrors.translate(
-                        () -> classic(key).describeLoadBalancers(r -> r.loadBalancerNames(key.name()))))
-                .isPresent();
-    }
-
     private ElasticLoadBalancingClient classic(BalancerKey key) {
         return classic.computeIfAbsent(
                 key.region(), region -> aws.client(ElasticLoadBalancingClient.builder(), region));

@@ -94,11 +94,6 @@ public final class KeyLinger {
         }
 
         @Override
-        public boolean exists(BalancerKey key) {
-            return source.exists(key);
-        }
-
-        @Override
         public Optional<Set<Member>> addresses(BalancerKey name) {
             return source.addresses(name);
         }

@@ -14,11 +14,6 @@ public interface MemberSource {
     /** Returns a classic load balancer or a target group, or empty if it does not exist. Callers keep the result. */
     Optional<LoadBalancer> find(BalancerKey key);
 
-    /** Returns true if a classic load balancer or a target group exists. It needs no permission to read the members. */
-    default boolean exists(BalancerKey key) {
-        return find(key).isPresent();
-    }
-
     /** Returns the addresses that Route 53 lists for a domain name, or empty if the hosted zone does not exist. */
     Optional<Set<Member>> addresses(BalancerKey name);
 
