@@ -368,7 +368,7 @@ class EtcdPresenceFaultsTest extends EtcdPresenceScene {
         Map<String, String> tls = Map.of("DOCKER_TLS_VERIFY", "1", "DOCKER_CERT_PATH", proxy.certPath());
         var client = new DockerContainers(proxy.host().replace("127.0.0.1", "localhost"), tls, Duration.ofMinutes(2));
 
-        assertThatThrownBy(() -> client.list(List.of(), List.of()))
+        assertThatThrownBy(() -> client.containers(List.of(), List.of()))
                 .hasMessageContaining("certificate")
                 .hasMessageContaining("matching localhost");
     }

@@ -121,7 +121,7 @@ class DemoTest {
                             "withdrawn reason=\"not running\"");
             assertThat(etcd.all("/containers/")).isEmpty();
             assertThat(new DockerContainers(exported("DOCKER_HOST"), Map.of(), Duration.ofSeconds(5))
-                            .list(List.of(), List.of()))
+                            .containers(List.of(), List.of()))
                     .hasSize(1);
             awaitPart(6);
             assertThat(shown("lbmanager: "))

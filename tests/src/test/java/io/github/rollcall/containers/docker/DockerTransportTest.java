@@ -70,7 +70,10 @@ class DockerTransportTest {
         docker.start();
         try {
             String address = "tcp://127.0.0.1:" + docker.getAddress().getPort();
-            return new DockerContainers(address, Map.of(), Duration.ofMinutes(1)).list(List.of(), List.of());
+            DockerContainers client = new DockerContainers(address, Map.of(), Duration.ofMinutes(1));
+            return client.containers(List.of(), List.of()).stream()
+                    .map(ListedContainer::published)
+                    .toList();
         } finally {
             docker.stop(0);
         }

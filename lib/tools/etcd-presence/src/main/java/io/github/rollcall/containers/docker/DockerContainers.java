@@ -90,13 +90,6 @@ public final class DockerContainers {
      * @throws RollcallException unavailable when Docker does not answer in time, refused where it lets us not in, configuration when
      *     a certificate or a key cannot be read
      */
-    public List<PublishedPorts> list(List<String> labels, List<String> names) {
-        return containers(labels, names).stream()
-                .map(ListedContainer::published)
-                .toList();
-    }
-
-    /** Lists the same containers as {@link #list}, with their labels and networks. */
     public List<ListedContainer> containers(List<String> labels, List<String> names) {
         return containers(labels, names, "");
     }
