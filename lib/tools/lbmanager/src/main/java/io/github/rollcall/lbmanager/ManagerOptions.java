@@ -170,9 +170,9 @@ public final class ManagerOptions {
             dnsTtl = Optional.of(ttl);
         }
 
-        /** Returns the planner for these options and a value of {@code --switch-timeout}, which may be null. */
-        Planner planner(Duration switchTimeout) {
-            return new Planner(rules(switchTimeout), dnsTtl);
+        /** Returns the planner for these options, without a switch-over. */
+        Planner planner() {
+            return new Planner(rules(), dnsTtl);
         }
 
         /** Without a switch-over. */

@@ -154,7 +154,7 @@ public final class Survey {
             Log.of("lbmanager")
                     .warn("there are no keys below " + configPath + "; check --config-path and the etcd endpoints");
         }
-        return plan(changes.planner(null), out);
+        return plan(changes.planner(), out);
     }
 
     private int plan(Planner planner, Consumer<PlanReport> out) {

@@ -33,7 +33,6 @@ public final class Runbooks {
     public static final String FREE_SPACE = "docs/etcd-recovery.md#free-space-in-a-full-database";
     public static final String RENEW = "docs/etcd-recovery.md#renew-certificates-before-they-expire";
     public static final String RENEW_EXPIRED = "docs/etcd-recovery.md#renew-expired-certificates";
-    public static final String COPY = "docs/etcd-recovery.md#start-a-copy-of-a-running-cluster";
     public static final String AFTER_RESTORE = "docs/etcd-recovery.md#what-a-restore-means-for-clients";
 
     private Runbooks() {}

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -39,11 +38,6 @@ public record PollLoop(LongSupplier nanoTime, DoubleSupplier random, Predicate<D
     }
 
     private record NextPoll(Subject subject, Polling polling, Duration due) {}
-
-    /** Creates a loop with random jitter. */
-    public PollLoop(LongSupplier nanoTime, Predicate<Duration> pause) {
-        this(nanoTime, () -> ThreadLocalRandom.current().nextDouble(), pause);
-    }
 
     /** Polls until every member of one load balancer has a wanted state. */
     public WaitResult until(Predicate<TrafficState> isWanted, TrafficWatch watch, Duration timeout) {

@@ -53,9 +53,8 @@ public final class S3Bucket {
      * @param key the full key
      * @param size the size in bytes
      * @param modified when the object was written, by the store's clock
-     * @param storageClass such as {@code STANDARD} or {@code GLACIER}
      */
-    public record Entry(String key, long size, Instant modified, String storageClass) {}
+    public record Entry(String key, long size, Instant modified) {}
 
     /**
      * The description of an object.
@@ -275,8 +274,7 @@ public final class S3Bucket {
         return new Entry(
                 S3Errors.required(object.key(), "key in a listing"),
                 Objects.requireNonNullElse(object.size(), 0L),
-                Objects.requireNonNullElse(object.lastModified(), Instant.EPOCH),
-                Objects.requireNonNullElse(object.storageClassAsString(), "STANDARD"));
+                Objects.requireNonNullElse(object.lastModified(), Instant.EPOCH));
     }
 
     private static byte[] receive(GetObjectResponse response, InputStream body, int limit) {
