@@ -53,13 +53,17 @@ public final class TargetCheck {
                 label + " health",
                 target,
                 found -> found.health().call(() -> found.client().health()),
-                all -> Finding.ok("members in service: "
-                        + all.stream()
-                                .filter(member -> member.state() == MemberHealth.State.IN_SERVICE)
-                                .count()
-                        + " of " + all.size()));
+                TargetCheck::countInService);
         requireEc2.accept(needs.health());
         return members;
+    }
+
+    /** Returns the finding that says how many of the members are in service. */
+    public static Finding countInService(List<MemberHealth> members) {
+        long inService = members.stream()
+                .filter(member -> member.state() == MemberHealth.State.IN_SERVICE)
+                .count();
+        return Finding.ok("members in service: " + inService + " of " + members.size());
     }
 
     /** Reads the health of one instance, which need not be registered. */

@@ -15,6 +15,7 @@ import io.github.rollcall.lifecycle.Reason;
 import io.github.rollcall.lifecycle.internal.NoticePaths;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
+import io.github.rollcall.loadbalancer.internal.TargetCheck;
 import io.github.rollcall.loadbalancer.internal.TargetChecks;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
@@ -79,11 +80,7 @@ public final class FleetChecks {
                 aws.and(name, Map::entry),
                 known -> Permission.of("autoscaling:DescribeAutoScalingGroups")
                         .call(() -> AutoScalingMembers.of(known.getKey(), known.getValue())),
-                all -> Finding.ok("members in service: "
-                        + all.stream()
-                                .filter(member -> member.state() == MemberHealth.State.IN_SERVICE)
-                                .count()
-                        + " of " + all.size()));
+                TargetCheck::countInService);
     }
 
     private static Finding membership(Fleet fleet, InstanceIdentity self, Election election, IdentityOptions identity) {
