@@ -93,6 +93,45 @@ class DepartureGuardTest {
         assertThat(aws.calls(DEREGISTER)).hasSize(1);
     }
 
+    /** The drain of a second target keeps the hook waiting. Spot does not wait for the hook, so the guard must act. */
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void aWaitingHookTakesOverUnlessSpotEndsTheInstance(boolean isSpot, boolean stays) {
+        aws.group("web").terminationHook("drain", ofMinutes(60));
+        aws.targetGroup("slow").with("i-2").deregistrationDelay(ofMinutes(20));
+        api.deregistrationDelay(ofSeconds(5));
+        new SimulatedPresence(time, aws, "--target-group api,slow --leave-on spot --termination-hook drain")
+                .daemon(instance);
+        time.sleep(ofMinutes(1));
+        instance.terminate();
+        if (isSpot) {
+            instance.setItem(MetadataServer.SPOT, "{\"action\": \"stop\", \"time\": \"2026-01-01T00:03:00Z\"}");
+        }
+        time.sleep(ofSeconds(40));
+
+        registerAgain();
+        time.sleep(ofSeconds(34));
+
+        assertThat(instance.completions()).isEmpty();
+        assertThat(api.state(ID).isRegistered()).isEqualTo(stays);
+    }
+
+    @Test
+    void aReadThatPredatesTheDeregistrationIsNoNewRegistration() {
+        Run run = new SimulatedPresence(time, aws, "--target-group api --leave-on spot").daemon(instance);
+        time.sleep(ofMinutes(1));
+        aws.lag(ofSeconds(3), ofSeconds(3));
+        instance.setItem(MetadataServer.SPOT, "{\"action\": \"stop\", \"time\": \"2026-01-01T00:03:00Z\"}");
+        assertThat(time.runUntil(() -> !aws.calls(DEREGISTER).isEmpty(), ofMinutes(1)))
+                .isTrue();
+        time.sleep(ofSeconds(1));
+        aws.deny(DEREGISTER);
+
+        secondsToStop(run);
+
+        assertThat(run.exitCode()).isZero();
+    }
+
     /** After one second, AWS does not show the registration yet. */
     @ParameterizedTest
     @CsvSource({"1, 0", "5, 30", "34, 30", "70, 0"})

@@ -103,6 +103,15 @@ class SoftDrainTest {
         assertThat(log).contains("tg/api: drained").doesNotContain("warning");
     }
 
+    @Test
+    void aShortDrainBesideADrainingMemberIsReportedAsDrained() {
+        api.with(PEER).deregister(new Member(PEER, null)).deregistrationDelay(ofSeconds(1));
+
+        String log = InProcess.logOf(() -> assertThat(stop(serve(SOFT))).isEqualTo(new Exit(0, 5)));
+
+        assertThat(log).contains("tg/api: drained").doesNotContain("warning");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"--target-group api", "--target-group api:81", "--elb old", "--elb old --target-group api"})
     void theOnlyMemberStopsAfterFiveSecondsWithoutALinger(String targets) {
