@@ -176,7 +176,9 @@ class TakeoverTest {
             assertThat(given.linger()).hasSeconds(30);
             assertThat(departing).singleElement().satisfies(member -> {
                 assertThat(chosen.lateRequests(member)).isEmpty();
-                assertThat(given.lateRequests(member).orElseThrow().sentence()).endsWith("give --linger 120s");
+                assertThat(given.lateRequests(member).orElseThrow().sentence())
+                        .contains("can be cached by clients")
+                        .endsWith("give --linger 120s");
             });
         }
     }
