@@ -6,6 +6,7 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcdcluster.ClusterScene;
 import io.github.rollcall.etcdcluster.files.DataDirectory;
+import io.github.rollcall.etcdcluster.node.EtcdPort;
 import io.github.rollcall.etcdcluster.observe.Decision.Verdict;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,23 @@ class SchemeRulesTest extends ClusterScene {
         servingAt(B, 2);
 
         assertThat(view(A).urls()).isEqualTo(options.urls("http", "https"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', https, http", "ETCD_CLIENT_SCHEME=http, http, http", "ETCD_PEER_SCHEME=https, https, https"})
+    void theAlternativeChangesOnlyTheSchemesThatTheUserHasNotChosen(String settings, String client, String peer) {
+        variables(settings);
+
+        assertThat(SchemeRules.alternative(options, options.urls("http", "https")))
+                .isEqualTo(options.urls(client, peer));
+    }
+
+    @Test
+    void eachPortHasItsOwnTlsSettings() {
+        Map<String, String> variables = Map.of("ETCD_CLIENT_CRL_FILE", "a", "ETCD_PEER_CERT_ALLOWED_CN", "a");
+
+        assertThat(EtcdPort.CLIENT.tlsSettings(variables)).containsExactly("ETCD_CLIENT_CRL_FILE");
+        assertThat(EtcdPort.PEER.tlsSettings(variables)).containsExactly("ETCD_PEER_CERT_ALLOWED_CN");
     }
 
     @Test
