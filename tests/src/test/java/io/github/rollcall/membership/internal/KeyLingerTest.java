@@ -50,6 +50,7 @@ class KeyLingerTest {
         MemberSource source = linger.learningFrom(new Source(protocol));
 
         assertThat(source.find(key)).isPresent();
+        assertThat(String.join(" ", seconds)).isEqualTo(reported);
         assertThat(source.find(key)).isPresent();
 
         assertThat(String.join(" ", seconds)).isEqualTo(reported);
