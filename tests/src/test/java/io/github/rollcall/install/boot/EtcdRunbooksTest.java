@@ -62,7 +62,7 @@ class EtcdRunbooksTest extends GuideScene {
         // Several guests share the machine, so a peer can need more time than on EC2.
         setUp = guide.block("#!/bin/sh")
                 .text()
-                .replaceFirst("(?s)curl .*?download/install\\.sh\n", UMASK)
+                .replaceFirst("(?s)curl .*?download/v[^/]+/install\\.sh\n", UMASK)
                 .replace("/run/install.sh", "/opt/install.sh")
                 .replace("_OPTIONS=\"", "_OPTIONS=\"--peer-timeout 5s ");
         Files.writeString(workstation.folder().resolve("setup.sh"), setUp);
