@@ -217,7 +217,10 @@ public final class ClusterOptions extends OptionGroup {
         PemPaths peer = new PemPaths(peerCacert, peerCert, peerKey);
         PemPaths client = new PemPaths(etcd.trust(), etcd.certificate(), etcd.key());
         Optional<String> scheme = scheme(EtcdPort.PEER);
-        PeerTls given = PeerTls.of(peer, scheme.equals(Optional.of(EtcdPort.HTTPS)) ? environment() : Map.of(), client);
+        // Unreadable files are reported now, except client files for which etcd's own peer certificate may stand in.
+        PemPaths fallback = scheme.isEmpty() && EtcdPort.PEER.asksForTls(environment()) ? PemPaths.NONE : client;
+        PeerTls given =
+                PeerTls.of(peer, scheme.equals(Optional.of(EtcdPort.HTTPS)) ? environment() : Map.of(), fallback);
         PeerTls tls =
                 scheme.isPresent() ? given : new PeerTls.OnFirstUse(() -> PeerTls.of(peer, environment(), client));
         return new Prober(etcd, tls, peerTimeout, need);
