@@ -64,7 +64,8 @@ class JobProcessTest extends JobScene {
                 process("--job import --keep-output", "yes & sleep 1").run();
 
         assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(run.err()).isEmpty();
+        // On a busy machine, etcd can miss clustercron's timeout of 2 seconds.
+        assertThat(run.err().lines()).allMatch(line -> line.matches("store: warning: .*did not respond.*; retrying"));
     }
 
     @Test
