@@ -195,7 +195,9 @@ class ReleaseWorkflowTest {
         Moto moto = Moto.shared();
         String web = moto.classic();
         String id = moto.instance().instanceId();
-        moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(id)));
+        String peer = moto.instance().instanceId();
+        moto.elb.registerInstancesWithLoadBalancer(
+                r -> r.loadBalancerName(web).instances(i -> i.instanceId(id), i -> i.instanceId(peer)));
         Stranger user = new Stranger("user").trustsTheRepository();
         Files.writeString(user.home.resolve("patch.jsh"), block("README.md", "// patch.jsh"));
         Programs.write(user.home.resolve("patch"), "#!/bin/sh\necho patched $1\n");
@@ -204,7 +206,7 @@ class ReleaseWorkflowTest {
                 + block("README.md", "jbang shell@").replace("INSTANCE_ID", id));
 
         assertThat(output).contains("patched " + id);
-        assertThat(moto.members(web)).containsExactly(id);
+        assertThat(moto.members(web)).containsExactlyInAnyOrder(id, peer);
     }
 
     @Test
