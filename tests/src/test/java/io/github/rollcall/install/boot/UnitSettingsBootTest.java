@@ -93,10 +93,15 @@ class UnitSettingsBootTest extends BootScene {
         }
     }
 
-    /** Returns the journal after a start that must fail. */
+    /**
+     * Returns the journal of a start that must fail. It does not filter by unit, because journald cannot find the unit of
+     * a process that has already exited.
+     */
     private String failedStart(String unit) {
+        String newEntries = "journalctl --sync; journalctl -o cat --cursor-file /run/cursor";
+        guest.sh(newEntries);
         assertThat(guest.run("systemctl start " + unit).exit()).as(unit).isNotZero();
-        return guest.sh("systemctl stop " + unit + "; journalctl --sync; journalctl -o cat -u " + unit);
+        return guest.sh("systemctl stop " + unit + "; " + newEntries);
     }
 
     private void boot() throws IOException {
