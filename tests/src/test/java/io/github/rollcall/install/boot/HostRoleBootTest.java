@@ -124,6 +124,9 @@ class HostRoleBootTest extends HostRoleScene {
         vpc.expose(closedAfterwards(EtcdServer.start()).url(), 2379);
         addWebHost();
         addWebHost();
+        // The default schedule would run the job if a new hour began during the test.
+        onEachHost("cd /etc/systemd/system; mkdir " + TIMER
+                + ".d; printf '[Timer]\\nOnCalendar=\\nOnCalendar=2100-01-01\\n' >" + TIMER + ".d/later.conf");
         String units = web("OPTIONS=--no-take-turns") + unit("lbmanager", ETCD) + unit(TIMER, JOB);
         String play = play(units);
 
