@@ -17,8 +17,10 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +49,34 @@ class SupervisedCommandTest {
             print(server, file=open("pid", "w"), flush=True)
             listener.serve_forever()
             """;
+
+    /** Each wait takes a second. Every poll reads all processes of the machine, which is slow beside the boot tests. */
+    private record LongWaits(Timeline host) implements Timeline {
+        @Override
+        public void await(Duration limit, CompletableFuture<?>... events) {
+            host.await(Duration.ofSeconds(1), events);
+        }
+
+        @Override
+        public long nanoTime() {
+            return host.nanoTime();
+        }
+
+        @Override
+        public Instant instant() {
+            return host.instant();
+        }
+
+        @Override
+        public double random() {
+            return host.random();
+        }
+
+        @Override
+        public void start(String name, Runnable task) {
+            host.start(name, task);
+        }
+    }
 
     private final Shutdown shutdown = Shutdown.byCode();
     private Optional<ProcessHandle> helper = Optional.empty();
@@ -198,8 +228,7 @@ class SupervisedCommandTest {
     @Test
     void aProcessGetsOneSignalAndIsNotKilledAfterTheWait() {
         try (Simulation simulation = new Simulation()) {
-            Simulation.Host host = simulation.host();
-            SupervisedCommand command = launch("sh -c \"$1\"; exit", STUBBORN, host);
+            SupervisedCommand command = launch("sh -c \"$1\"; exit", STUBBORN, new LongWaits(simulation.host()));
 
             String log = InProcess.logOf(() -> assertThat(command.stop(0)).isEqualTo(143));
 
