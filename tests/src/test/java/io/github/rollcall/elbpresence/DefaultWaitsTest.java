@@ -97,20 +97,55 @@ class DefaultWaitsTest {
         assertThat(stop(serve(UNIT))).isEqualTo(new Exit(0, 5));
     }
 
-    @ParameterizedTest
-    @CsvSource({"api, true", "green, false"})
-    void theOnlyHostStaysOnlyInATargetThatItsSettingsStillName(String next, boolean stays) {
-        SimulatedPresence tool = new ShippedUnit(root).follows(new SimulatedPresence(time, aws, UNIT.strip()));
+    /** Starts the only host with one value of {@code TARGET_GROUP}, and reports a restart with another. */
+    private Run restartWith(String before, String next) {
+        String group = before.replace("ARN", api.arn());
+        SimulatedPresence tool = new ShippedUnit(root)
+                .follows(new SimulatedPresence(time, aws, UNIT.strip().replace("api", group)));
         Map<String, String> variables = new HashMap<>(tool.timing().variables());
-        variables.put("TARGET_GROUP", "api");
+        variables.put("TARGET_GROUP", group);
         tool.timing().readEnvironment(variables);
         Run run = tool.daemon(instance);
         time.sleep(ofMinutes(1));
-        new ShippedUnit(root).reportRestart("\n" + next + "\n");
+        new ShippedUnit(root).reportRestart("\n" + next.replace("ARN", api.arn()) + "\n");
+        return run;
+    }
 
-        assertThat(signal(run).code()).isZero();
+    @ParameterizedTest
+    @CsvSource({
+        "api,      api,      true",
+        "api,      green,    false",
+        "api,      api:9090, false",
+        "api:9090, api,      false",
+        "api,      ARN,      true",
+        "ARN,      api,      true",
+        "api,      api:8080, true",
+        "api:8080, ARN,      true",
+        "api,      mistyped, true"
+    })
+    void theOnlyHostStaysOnlyInATargetThatItsSettingsStillName(String before, String next, boolean stays) {
+        aws.targetGroup("green");
 
-        assertThat(api.state(ID).isRegistered()).isEqualTo(stays);
+        assertThat(signal(restartWith(before, next)).code()).isZero();
+
+        assertThat(api.registered()).hasSize(stays ? 1 : 0);
+    }
+
+    @Test
+    void aSlowLookupOfTheNextTargetsKeepsTheOnlyHostRegistered() {
+        aws.targetGroup("green");
+        Run run = restartWith("api", "green");
+        aws.afterEachCall(call -> {
+            if (call.operation().equals("DescribeTargetGroups")) {
+                aws.slow(ofMinutes(5), ofMinutes(5));
+            }
+        });
+
+        Exit exit = signal(run);
+
+        assertThat(exit.code()).isZero();
+        assertThat(exit.seconds()).isLessThan(120);
+        assertThat(api.registered()).hasSize(1);
     }
 
     @ParameterizedTest

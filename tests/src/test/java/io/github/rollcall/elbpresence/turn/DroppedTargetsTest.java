@@ -29,12 +29,13 @@ class DroppedTargetsTest {
             String elb, String group, String nextElb, String nextGroup, String dropped) {
         Map<String, String> variables = Map.of("ELB_NAME", elb, "TARGET_GROUP", group);
 
-        assertThat(String.join(" ", DroppedTargets.of(variables, List.of(nextElb, nextGroup))))
+        assertThat(String.join(" ", new DroppedTargets(variables, List.of(nextElb, nextGroup)).labels()))
                 .isEqualTo(dropped);
     }
 
     @Test
     void aUnitThatReportsNoSettingsDropsNothing() {
-        assertThat(DroppedTargets.of(Map.of("ELB_NAME", "web"), List.of())).isEmpty();
+        assertThat(new DroppedTargets(Map.of("ELB_NAME", "web"), List.of()).labels())
+                .isEmpty();
     }
 }

@@ -98,6 +98,7 @@ class TurnWaitTest {
                 .parseArgs("--take-turns");
         TurnWait wait = new TurnWait(
                 List.of(target),
+                (names, groups) -> List.of(),
                 timing,
                 timing.ofDaemon(List.of()),
                 systemd,

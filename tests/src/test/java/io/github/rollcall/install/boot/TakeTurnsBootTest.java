@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** Lets the shipped units take turns under systemd, behind a load balancer that forwards real requests. */
 @Order(1)
@@ -44,7 +45,8 @@ class TakeTurnsBootTest extends TurnScene {
     void theOnlyHostLeavesATargetThatItsSettingsNoLongerName() throws IOException {
         Host host = boot("192.0.2.10", WebScene.UNIT, "nginx");
         String restart = "systemctl --no-block restart nginx";
-        host.guest().sh("sed -i 's/^TARGET_GROUP=.*/TARGET_GROUP=green/' /etc/default/elb-presence-nginx");
+        String green = moto.targetGroup(TargetTypeEnum.INSTANCE);
+        host.guest().sh("sed -i 's/^TARGET_GROUP=.*/TARGET_GROUP=" + green + "/' /etc/default/elb-presence-nginx");
 
         assertThat(host.stopBy(restart)).contains(WAITING).doesNotContain("stays registered");
 

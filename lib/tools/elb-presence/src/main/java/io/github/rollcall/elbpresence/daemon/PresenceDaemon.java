@@ -2,7 +2,6 @@ package io.github.rollcall.elbpresence.daemon;
 
 import io.github.rollcall.elbpresence.registration.Activity;
 import io.github.rollcall.elbpresence.registration.DepartureGuard;
-import io.github.rollcall.elbpresence.registration.OtherPorts;
 import io.github.rollcall.elbpresence.registration.Readiness;
 import io.github.rollcall.elbpresence.registration.TargetRegistration;
 import io.github.rollcall.elbpresence.registration.TargetRoute;
@@ -53,7 +52,7 @@ public final class PresenceDaemon implements Participant {
 
     private final Log log = Log.of("elb-presence");
     private final List<Target> targets;
-    private final OtherPorts otherPorts;
+    private final TargetSet targetSet;
     private final TimingOptions timing;
     private final List<String> commandLine;
     private final StopWaits waits;
@@ -96,7 +95,7 @@ public final class PresenceDaemon implements Participant {
             Monitoring monitoring,
             Timeline timeline) {
         this.targets = targets.all();
-        this.otherPorts = targets.otherPorts();
+        this.targetSet = targets;
         this.timing = timing;
         this.commandLine = commandLine;
         this.waits = timing.ofDaemon(commandLine);
@@ -243,6 +242,7 @@ public final class PresenceDaemon implements Participant {
             if (waits.takesTurns() && shutdown.signal().isPresent() && mayWait(serving)) {
                 TurnWait wait = new TurnWait(
                         targets,
+                        targetSet::others,
                         timing,
                         waits,
                         systemd,
@@ -295,7 +295,7 @@ public final class PresenceDaemon implements Participant {
         TargetRoute.UsedBy usedBy =
                 waits.hasDefaultLinger() ? TargetRoute.UsedBy.DAEMON_WITH_DEFAULT_LINGER : TargetRoute.UsedBy.DAEMON;
         List<TargetRoute> routes = targets.stream()
-                .map(target -> new TargetRoute(target, otherPorts, usedBy))
+                .map(target -> new TargetRoute(target, targetSet.otherPorts(), usedBy))
                 .toList();
         activities = routes;
         boolean isStopping = shutdown.isRequested();

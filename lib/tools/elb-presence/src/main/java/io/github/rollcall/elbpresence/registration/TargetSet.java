@@ -59,6 +59,13 @@ public final class TargetSet {
         }
     }
 
+    /** Returns new targets for the same instance, which do not belong to this set. */
+    public List<Target> others(List<String> names, List<TargetGroupClient.Ref> groups) {
+        TargetSet others = new TargetSet(aws, identity, environment, timeline);
+        others.add(names, groups);
+        return others.all();
+    }
+
     private Target add(String label, Supplier<LoadBalancer> finder) {
         return byKey.computeIfAbsent(label, key -> new Target(label, finder, identity, changes, environment, timeline));
     }

@@ -153,6 +153,12 @@ public final class Target {
         return found;
     }
 
+    /** Looks the load balancer up if necessary, and returns a text that is equal for all names of this load balancer and port. */
+    public String registration() {
+        return call(found ->
+                found.loadBalancer instanceof TargetGroupClient group ? group.arn() + ":" + group.port() : label);
+    }
+
     /** Looks the load balancer up if necessary, and returns true if its members are IP addresses. */
     public boolean hasAddresses() {
         return call(found -> IpAddress.canonical(found.member.id()) != null);

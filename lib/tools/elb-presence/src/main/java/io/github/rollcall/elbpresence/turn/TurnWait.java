@@ -10,7 +10,9 @@ import io.github.rollcall.elbpresence.turn.WaitRule.Stay;
 import io.github.rollcall.elbpresence.turn.WaitRule.Stop;
 import io.github.rollcall.elbpresence.turn.WaitRule.TargetState;
 import io.github.rollcall.lifecycle.internal.Period;
+import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.SystemdStop;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,8 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -55,10 +59,13 @@ public final class TurnWait {
     /** This is systemd's default time for a service to stop. */
     private static final Duration SERVER_STOP = Duration.ofSeconds(90);
 
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
+
     private static final String RUNBOOK = "; to end the wait, see docs/elb-presence-runbook.md#ending-the-wait";
 
     private final Log log = Log.of("elb-presence");
     private final List<TargetTurn> targets;
+    private final BiFunction<List<String>, List<Ref>, List<Target>> otherTargets;
     private final Duration longestDeparture;
     private final Duration longestWait;
     private final Map<String, String> variables;
@@ -75,12 +82,14 @@ public final class TurnWait {
     /**
      * Creates a wait that begins now.
      *
+     * @param otherTargets creates the targets that the unit's next settings name
      * @param period ends when the host must leave every target immediately
      * @param threads starts a named task in the background
      * @param statusPage receives each new description of the wait
      */
     public TurnWait(
             List<Target> targets,
+            BiFunction<List<String>, List<Ref>, List<Target>> otherTargets,
             TimingOptions timing,
             StopWaits waits,
             SystemdStop systemd,
@@ -92,6 +101,7 @@ public final class TurnWait {
                 .map(target -> new TargetTurn(
                         target, waits.lingerAfter(target.knownDrainTime().orElse(Duration.ZERO), targets)))
                 .toList();
+        this.otherTargets = otherTargets;
         this.longestWait = PATIENCE.plus(waits.longestDeparture(targets));
         this.longestDeparture = timing.stopTimeout.plus(waits.longestDeparture(targets));
         this.variables = timing.variables();
@@ -119,6 +129,7 @@ public final class TurnWait {
         while (turn.isEmpty() && !period.isOver()) {
             turn = awaitNextSlot();
         }
+        turn = turn.map(this::leavingDroppedTargets);
         systemd.status("leaving");
         if (period.isOver()) {
             log.info(
@@ -127,11 +138,44 @@ public final class TurnWait {
                     period.since(start));
             return Optional.empty();
         }
-        Set<String> dropped = DroppedTargets.of(variables, systemd.restartReport());
-        Set<Target> kept = new LinkedHashSet<>(turn.get().kept);
-        kept.removeIf(target -> dropped.contains(target.label()));
-        kept.forEach(target -> target.log().info("the instance stays registered, so it is not drained"));
-        return Optional.of(new Turn(kept, turn.get().deregistered));
+        turn.get().kept.forEach(target -> target.log().info("the instance stays registered, so it is not drained"));
+        return turn;
+    }
+
+    /** The host leaves a target for a change of the settings only if AWS shows that the next targets exist and are others. */
+    private Turn leavingDroppedTargets(Turn turn) {
+        DroppedTargets dropped = new DroppedTargets(variables, systemd.restartReport());
+        Set<String> labels = dropped.labels();
+        List<Target> candidates = turn.kept.stream()
+                .filter(target -> labels.contains(target.label()))
+                .toList();
+        if (candidates.isEmpty()) {
+            return turn;
+        }
+        CompletableFuture<Optional<Set<Target>>> lookup = new CompletableFuture<>();
+        threads.accept("next targets", () -> {
+            lookup.complete(confirm(dropped, candidates));
+            period.wakeup().wake();
+        });
+        period.await(lookup::isDone, LOOKUP_TIMEOUT);
+        Optional<Set<Target>> confirmed = lookup.getNow(Optional.empty());
+        if (confirmed.isEmpty() && !period.isOver()) {
+            candidates.forEach(target -> target.log()
+                    .warn("the new settings do not name this target, but their own targets could not be read;"
+                            + " if the instance must leave this target, run --deregister-only for it later"));
+        }
+        Set<Target> kept = new LinkedHashSet<>(turn.kept);
+        confirmed.ifPresent(kept::removeAll);
+        return new Turn(kept, turn.deregistered);
+    }
+
+    private Optional<Set<Target>> confirm(DroppedTargets dropped, List<Target> candidates) {
+        try {
+            return Optional.of(dropped.confirm(candidates, otherTargets));
+        } catch (RollcallException e) {
+            log.warn("cannot read a target of the new settings: " + e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /** Returns the verdicts of the targets that respond in time. */
