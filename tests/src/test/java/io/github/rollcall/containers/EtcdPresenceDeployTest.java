@@ -358,6 +358,37 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
     }
 
     @Test
+    @Tag(Tier.LONG)
+    void aChangedLinkToTheProjectFolderIsRefused() throws IOException {
+        for (String release : List.of("r1", "r2")) {
+            Files.writeString(
+                    Files.createDirectory(folder.resolve(release)).resolve("compose.yaml"),
+                    """
+                    services:
+                      api: {image: 'nginx:stable-alpine', scale: 1, volumes: ['./uploads:/uploads'], healthcheck: {test: exit 0, interval: 1s},
+                            environment: {RELEASE: %s}}
+                    """
+                            .formatted(release));
+        }
+        Path uploads = Files.createDirectory(folder.resolve("r1/uploads"));
+        Files.writeString(uploads.resolve("photo"), "kept");
+        Path current = Files.createSymbolicLink(folder.resolve("current"), Path.of("r1"));
+        String file = "--file=" + current.resolve("compose.yaml");
+        shop.compose(file, "up", "--detach", "--wait");
+        Files.delete(current);
+        Files.createSymbolicLink(current, Path.of("r2"));
+
+        assertThat(checked(file, "--no-target").row("files").result()).isEqualTo("failed");
+        assertThat(exits(78, running(file, "--no-target"))).contains("give --project-directory " + current);
+        Files.createSymbolicLink(folder.resolve("r2/uploads"), uploads);
+        exits(0, running(file, "--no-target", "--linger=0s", "--project-directory=" + current));
+
+        assertThat(daemon.docker(
+                        "exec", "shop-api-2", "sh", "-c", "echo -n $RELEASE $(/bin/busybox cat /uploads/photo)"))
+                .isEqualTo("r2 kept");
+    }
+
+    @Test
     @Tag("compose-faults")
     void dataInMountsIsRefusedUntilTheFileSaysWhatIsMeant() throws IOException {
         Path context = Files.createDirectory(folder.resolve("context"));

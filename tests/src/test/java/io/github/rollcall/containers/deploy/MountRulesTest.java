@@ -1,7 +1,11 @@
 package io.github.rollcall.containers.deploy;
 
 import io.github.rollcall.containers.replica.InspectedReplica;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -68,6 +72,44 @@ class MountRulesTest {
         assertVerdict(
                 new InspectedReplica().project("/a /a/c.yaml").mount(old),
                 new InspectedReplica().project("/b /b/c.yaml").mount(next),
+                true,
+                options,
+                expected);
+    }
+
+    /** The link {@code current} is created now. The release has the folder {@code data}, and a link to shared data. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            2020 | current     | current/data:/data        |                     | refusal: mount at /data may have moved
+            2020 | current     | current/missing/db:/data  |                     | refusal: Then give --project-directory
+            2020 | current     | current:/app              |                     | refusal: mount at /app may have moved
+            2020 | current/sub | current/data:/data        |                     | refusal: a link to the project folder
+            2020 | current     | current/data:/data        | --project-directory |
+            2020 | current     | current/data:/data:ro     |                     |
+            2020 | current     | current/storage:/data     |                     |
+            2020 | current     | current/storage/app:/data |                     |
+            2020 | current     | r2/data:/data             |                     |
+            2020 | r2          | r2/data:/data             |                     |
+            2200 | current     | current/data:/data        |                     |
+            """)
+    void aReleaseBehindALink(
+            int startYear, String folder, String bind, String options, String expected, @TempDir Path top)
+            throws IOException {
+        Files.createDirectories(top.resolve("r2/data"));
+        Files.createSymbolicLink(top.resolve("r2/storage"), Files.createDirectory(top.resolve("shared")));
+        Files.createSymbolicLink(top.resolve("current"), Path.of("r2"));
+        String project = top.resolve(folder) + " " + top.resolve(folder).resolve("c.yaml");
+        String mount = "bind:" + top + "/" + bind;
+
+        assertVerdict(
+                new InspectedReplica()
+                        .project(project)
+                        .mount(mount)
+                        .startedAt(startYear + "-01-01T00:00:00.123456789Z"),
+                new InspectedReplica().project(project).mount(mount),
                 true,
                 options,
                 expected);

@@ -112,6 +112,7 @@ final class SampleReplicas {
                 words.contains("elb") ? Set.of(target("elb")) : Set.of(),
                 new Replica.Addresses(List.of(), List.of()),
                 List.of(new Mount("/data", Mount.Kind.VOLUME, words.contains("anonymous") ? name : "shared", false)),
+                List.of(),
                 new Replica.Origin(files, "/" + name, false, name, Optional.empty(), ""));
     }
 

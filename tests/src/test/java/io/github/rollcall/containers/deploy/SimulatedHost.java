@@ -81,6 +81,7 @@ final class SimulatedHost implements ServiceHost, AutoCloseable {
                     Set.of(),
                     new Replica.Addresses(List.of(), List.of()),
                     List.of(),
+                    List.of(),
                     new Replica.Origin(List.of(), "/shop", false, "" + composeNumber, Optional.empty(), ""));
         }
     }

@@ -55,6 +55,11 @@ public final class InspectedReplica {
         return this;
     }
 
+    public InspectedReplica startedAt(String time) {
+        inspected.withObjectProperty("State").put("StartedAt", time);
+        return this;
+    }
+
     public InspectedReplica stopped() {
         inspected.withObjectProperty("State").put("Status", "exited");
         return this;

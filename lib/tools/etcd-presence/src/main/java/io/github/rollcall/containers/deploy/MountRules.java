@@ -34,11 +34,13 @@ record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, D
      * the service writes below it.
      */
     private Optional<Objection> projectFolder(Replica replica) {
+        if (request.chosenFiles().contains("--project-directory")) {
+            return Optional.empty();
+        }
         String folder = replica.origin().folder();
         if (!(replica.origin().hasSeparateFolder() || movesWrittenData(replica))
-                || folder.equals(release.origin().folder())
-                || request.chosenFiles().contains("--project-directory")) {
-            return Optional.empty();
+                || folder.equals(release.origin().folder())) {
+            return changedLink(replica);
         }
         return Optional.of(refusal(
                 "files",
@@ -47,14 +49,31 @@ record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, D
                 remedy(replica)));
     }
 
+    private Optional<Objection> changedLink(Replica replica) {
+        return replica.relinkedMounts().stream()
+                .filter(before ->
+                        before.isWritable() && release.mounts().stream().anyMatch(before::hasSourceOf))
+                .findFirst()
+                .map(before -> refusal(
+                        "files",
+                        "a link to the project folder " + replica.origin().folder()
+                                + " has changed since the old replicas started, so the writable mount at "
+                                + before.path() + " may have moved",
+                        confirmingData()));
+    }
+
     /** With the old folder and without {@code --file}, Compose would read the files of the old release. */
     private String remedy(Replica replica) {
         return replica.origin().hasSeparateFolder()
                 ? "to keep the paths of the service, give --project-directory "
                         + replica.origin().folder()
                         + ", and --file for each Compose file. If its data has moved, give the new folder instead"
-                : "make sure that each writable bind mount leads to the service's data, for example through a link. Then give --project-directory "
-                        + release.origin().folder();
+                : confirmingData();
+    }
+
+    private String confirmingData() {
+        return "make sure that each writable bind mount leads to the service's data, for example through a link. Then give --project-directory "
+                + release.origin().folder();
     }
 
     private boolean movesWrittenData(Replica replica) {

@@ -15,6 +15,7 @@ import io.github.rollcall.containers.docker.PublishedPorts;
 import io.github.rollcall.containers.docker.RunningContainer;
 import io.github.rollcall.loadbalancer.Member;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -67,6 +68,7 @@ public record ReplicaReader(Function<RunningContainer, Publication> rules, Funct
                                 : List.of(),
                         addresses(inspected, "/IPAMConfig/IPv4Address", "/IPAMConfig/IPv6Address")),
                 mounts(inspected),
+                relinkedMounts(inspected),
                 origin(inspected, DrainingName.original(publication.container().name())));
     }
 
@@ -128,6 +130,14 @@ public record ReplicaReader(Function<RunningContainer, Publication> rules, Funct
             }
         }
         return mounts.stream().sorted(Comparator.comparing(Mount::path)).toList();
+    }
+
+    private static List<Mount> relinkedMounts(JsonNode inspected) {
+        Path folder = Path.of("/", label(inspected, "project.working_dir"));
+        return Optional.ofNullable(inspected.at("/State/StartedAt").textValue())
+                .flatMap(start -> FolderLink.changedSince(Instant.parse(start), folder))
+                .map(link -> mounts(inspected).stream().filter(link::moves).toList())
+                .orElse(List.of());
     }
 
     private static Replica.State state(JsonNode state) {
