@@ -934,6 +934,20 @@ class LoadBalancerReconcilerTest {
     }
 
     @Test
+    void aChangeOfTheRecordThatTimedOutIsNotUndone() {
+        policy = ChangeRules.Policy.KEEP_EXISTING;
+        aws.members.add(new Member("i-9", null));
+        put("multiple", "i-1");
+        assertDone("i-1 i-9");
+        put("multiple", "i-9");
+        store.lostResponses = 1;
+        assertThatThrownBy(this::reconcile).hasMessageContaining("timed out");
+        delete("i-9");
+
+        assertDone("i-1");
+    }
+
+    @Test
     void aRefusedDeregistrationFailsAndTheOtherMembersLeave() {
         put("multiple", "i-1", "i-2", "i-3");
         reconcile();

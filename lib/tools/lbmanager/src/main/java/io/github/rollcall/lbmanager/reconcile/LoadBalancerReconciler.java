@@ -144,14 +144,14 @@ public final class LoadBalancerReconciler {
     }
 
     private Optional<Duration> release(LoadBalancerState state, String reason) {
-        state.recordChangeStarted();
+        state.recordChangeStarted(state.snapshot().record());
         store.removeManaged(state.id());
         state.released(reason);
         return CONTINUE;
     }
 
     private void saveRecord(LoadBalancerState state, ManagedRecord record) {
-        state.recordChangeStarted();
+        state.recordChangeStarted(record);
         store.save(state.id(), record);
         state.recorded(record);
     }

@@ -177,8 +177,8 @@ public final class LoadBalancerState {
         }
     }
 
-    synchronized void recordChangeStarted() {
-        ownership = ownership.inDoubt();
+    synchronized void recordChangeStarted(ManagedRecord next) {
+        ownership = ownership.inDoubt(next);
     }
 
     /** Returns true if etcd's record may differ from the one in the snapshot. */

@@ -16,9 +16,13 @@ record Ownership(Management management, ManagedRecord record, boolean isInDoubt)
         return new Ownership(Management.MANAGED, record, false);
     }
 
-    /** The record is about to be changed or deleted. If that fails, etcd may still have applied it. */
-    Ownership inDoubt() {
-        return new Ownership(management, record, true);
+    /**
+     * The record is about to be changed or deleted. If that fails, etcd may still have applied it.
+     *
+     * @param next the record to write in that case. An older one would undo the change.
+     */
+    Ownership inDoubt(ManagedRecord next) {
+        return new Ownership(management, next, true);
     }
 
     /** etcd now has this record. */
