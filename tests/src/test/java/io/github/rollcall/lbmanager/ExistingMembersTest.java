@@ -211,6 +211,18 @@ class ExistingMembersTest {
     }
 
     @Test
+    void membersStayIfTheirSuccessorsWereReplacedBeforeLbmanagerSawThem() {
+        replaceByAnUnhealthyMember(0);
+        api.failHealthChecks("i-4");
+        etcd.transaction().delete(MULTIPLE + "i-3").put(MULTIPLE + "i-4", "").commit();
+
+        ToolRun run = lbmanager("--once", "--switch-timeout=1s").run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(75);
+        assertThat(members()).containsExactly("i-1", "i-2", "i-4");
+    }
+
+    @Test
     void announcedMembersLeaveImmediately() {
         replaceByAnUnhealthyMember(Lease.grant(etcd, Duration.ofHours(1)).id());
 

@@ -102,7 +102,7 @@ class ReplacementCampaignTest {
             for (int round = 0; round < 8; round++) {
                 replaceKeys(newRelease());
                 disturb();
-                if (isWaiting() && random.nextBoolean()) {
+                if (random.nextBoolean()) {
                     replaceKeys(newRelease());
                     disturb();
                 }

@@ -22,8 +22,10 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +36,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,9 @@ public final class LoadBalancerReconciler {
     private static final Optional<Duration> AWAIT_WATCH = Optional.of(Duration.ofSeconds(1));
     private static final Duration FIRST_HEALTH_POLL = Duration.ofMillis(250);
     private static final Duration LONGEST_HEALTH_POLL = Duration.ofSeconds(15);
+
+    /** Without a limit, a member that never had a key would cause a read for every replacement that etcd has not compacted. */
+    private static final int MOST_HISTORY_READS = 10;
 
     private final KeyIndex keys;
     private final Function<LoadBalancerId, Set<Member>> awaited;
@@ -328,15 +332,24 @@ public final class LoadBalancerReconciler {
 
         /**
          * Returns the members that are waiting already, or that had a key without a lease just before a new key was written. The watch
-         * does not report the lease of a deleted key, so etcd's history is read.
+         * does not report the lease of a deleted key, so etcd's history is read. If that shows keys that are gone, they may have
+         * replaced others in turn.
          */
         private Set<Member> replacedAmong(Set<Member> leaving) {
             Set<Member> replaced = new HashSet<>(before.record().retiring());
-            LongStream.concat(LongStream.of(desired.revision()), state.firstUnsettledRevision().stream())
-                    .distinct()
-                    .takeWhile(revision -> !replaced.containsAll(leaving))
-                    .mapToObj(revision -> KeyIndex.membersIn(store.readPermanentKeysAt(id + "/", revision - 1)))
-                    .forEach(earlier -> replaced.addAll(actual.complete(earlier.members())));
+            Deque<Long> revisions = new ArrayDeque<>(List.of(desired.revision()));
+            state.firstUnsettledRevision().ifPresent(revisions::add);
+            Set<Long> read = new HashSet<>();
+            while (!replaced.containsAll(leaving) && !revisions.isEmpty() && read.size() < MOST_HISTORY_READS) {
+                long revision = revisions.remove();
+                if (read.add(revision)) {
+                    DesiredMembers earlier = KeyIndex.membersIn(store.readPermanentKeysAt(id + "/", revision - 1));
+                    replaced.addAll(actual.complete(earlier.members()));
+                    if (!desired.members().containsAll(earlier.members())) {
+                        revisions.add(earlier.revision());
+                    }
+                }
+            }
             return Set.copyOf(Sets.intersection(leaving, replaced));
         }
 
