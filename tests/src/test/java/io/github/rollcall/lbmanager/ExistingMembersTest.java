@@ -223,6 +223,19 @@ class ExistingMembersTest {
     }
 
     @Test
+    void membersStayIfMoreKeysWereWrittenBeforeLbmanagerSawTheReplacement() {
+        replaceByAnUnhealthyMember(0);
+        api.failHealthChecks("i-4");
+        server.put(MULTIPLE + "i-3", "");
+        server.put(MULTIPLE + "i-4", "");
+
+        ToolRun run = lbmanager("--once", "--switch-timeout=1s").run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(75);
+        assertThat(members()).containsExactly("i-1", "i-2", "i-3", "i-4");
+    }
+
+    @Test
     void announcedMembersLeaveImmediately() {
         replaceByAnUnhealthyMember(Lease.grant(etcd, Duration.ofHours(1)).id());
 

@@ -332,8 +332,8 @@ public final class LoadBalancerReconciler {
 
         /**
          * Returns the members that are waiting already, or that had a key without a lease just before a new key was written. The watch
-         * does not report the lease of a deleted key, so etcd's history is read. If that shows keys that are gone, they may have
-         * replaced others in turn.
+         * does not report the lease of a deleted key, so etcd's history is read. Each key in that history may have replaced
+         * others in turn.
          */
         private Set<Member> replacedAmong(Set<Member> leaving) {
             Set<Member> replaced = new HashSet<>(before.record().retiring());
@@ -345,7 +345,7 @@ public final class LoadBalancerReconciler {
                 if (read.add(revision)) {
                     DesiredMembers earlier = KeyIndex.membersIn(store.readPermanentKeysAt(id + "/", revision - 1));
                     replaced.addAll(actual.complete(earlier.members()));
-                    if (!desired.members().containsAll(earlier.members())) {
+                    if (!earlier.members().isEmpty()) {
                         revisions.add(earlier.revision());
                     }
                 }
