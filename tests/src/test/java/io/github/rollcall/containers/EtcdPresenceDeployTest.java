@@ -378,10 +378,16 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         Files.delete(current);
         Files.createSymbolicLink(current, Path.of("r2"));
 
-        assertThat(checked(file, "--no-target").row("files").result()).isEqualTo("failed");
-        assertThat(exits(78, running(file, "--no-target"))).contains("give --project-directory " + current);
-        Files.createSymbolicLink(folder.resolve("r2/uploads"), uploads);
-        exits(0, running(file, "--no-target", "--linger=0s", "--project-directory=" + current));
+        assertThat(checked(file, "--no-target").row("mounts").result()).isEqualTo("failed");
+        String refusal = exits(78, running(file, "--no-target"));
+        Path link =
+                Files.createSymbolicLink(folder.resolve("r2/uploads"), Files.createDirectory(folder.resolve("empty")));
+        assertThat(exits(78, running(file, "--no-target", "--project-directory=" + current)))
+                .contains("now leads to " + folder.resolve("empty"));
+        assertThat(refusal).contains("now leads to " + link);
+        Files.delete(link);
+        Files.createSymbolicLink(link, uploads);
+        exits(0, running(file, "--no-target", "--linger=0s"));
 
         assertThat(daemon.docker(
                         "exec", "shop-api-2", "sh", "-c", "echo -n $RELEASE $(/bin/busybox cat /uploads/photo)"))

@@ -77,39 +77,35 @@ class MountRulesTest {
                 expected);
     }
 
-    /** The link {@code current} is created now. The release has the folder {@code data}, and a link to shared data. */
+    /** The old replica has no process on this host, so none of its mounts is found. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             textBlock =
                     """
-            2020 | current     | current/data:/data        |                     | refusal: mount at /data may have moved
-            2020 | current     | current/missing/db:/data  |                     | refusal: Then give --project-directory
-            2020 | current     | current:/app              |                     | refusal: mount at /app may have moved
-            2020 | current/sub | current/data:/data        |                     | refusal: a link to the project folder
-            2020 | current     | current/data:/data        | --project-directory |
-            2020 | current     | current/data:/data:ro     |                     |
-            2020 | current     | current/storage:/data     |                     |
-            2020 | current     | current/storage/app:/data |                     |
-            2020 | current     | r2/data:/data             |                     |
-            2020 | r2          | r2/data:/data             |                     |
-            2200 | current     | current/data:/data        |                     |
+            7 | current/data:/data       |     |                     | refusal: mount at /data now leads to
+            7 | current/missing/db:/data |     |                     | refusal: r2/missing/db, which was not found
+            7 | current:/app             |     |                     | refusal: current lead to the service's data
+            7 | r2/link:/data            |     |                     | refusal: r2/data, which was not found
+            7 | current/data:/data       |     | --project-directory | refusal: now leads to
+            7 | current/data:/data       | :ro |                     |
+            7 | current/data:/data:ro    |     |                     |
+            7 | current/device:/data     |     |                     |
+            7 | r2/data:/data            |     |                     |
+            0 | current/data:/data       |     |                     |
             """)
-    void aReleaseBehindALink(
-            int startYear, String folder, String bind, String options, String expected, @TempDir Path top)
+    void aSourceBehindALink(
+            long process, String bind, String newMode, String options, String expected, @TempDir Path top)
             throws IOException {
-        Files.createDirectories(top.resolve("r2/data"));
-        Files.createSymbolicLink(top.resolve("r2/storage"), Files.createDirectory(top.resolve("shared")));
         Files.createSymbolicLink(top.resolve("current"), Path.of("r2"));
-        String project = top.resolve(folder) + " " + top.resolve(folder).resolve("c.yaml");
-        String mount = "bind:" + top + "/" + bind;
+        Files.createDirectories(top.resolve("r2/data"));
+        Files.createSymbolicLink(top.resolve("r2/link"), Path.of("data"));
+        Files.createSymbolicLink(top.resolve("r2/device"), Path.of("/dev/null"));
+        String mount = "bind:" + top.toRealPath() + "/" + bind;
 
         assertVerdict(
-                new InspectedReplica()
-                        .project(project)
-                        .mount(mount)
-                        .startedAt(startYear + "-01-01T00:00:00.123456789Z"),
-                new InspectedReplica().project(project).mount(mount),
+                new InspectedReplica().mount(mount).process(process),
+                new InspectedReplica().mount(newMode == null ? mount : mount + newMode),
                 true,
                 options,
                 expected);

@@ -55,8 +55,8 @@ public final class InspectedReplica {
         return this;
     }
 
-    public InspectedReplica startedAt(String time) {
-        inspected.withObjectProperty("State").put("StartedAt", time);
+    public InspectedReplica process(long id) {
+        inspected.withObjectProperty("State").put("Pid", id);
         return this;
     }
 

@@ -24,9 +24,12 @@ record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, D
     private static final String MOUNTS = "mounts";
 
     Stream<Objection> objections() {
-        return old.stream()
-                .flatMap(replica -> Stream.of(projectFolder(replica).stream(), lostData(replica), sharedMounts(replica))
-                        .flatMap(Function.identity()));
+        return old.stream().flatMap(replica -> Stream.of(
+                        projectFolder(replica).stream(),
+                        changedLinks(replica),
+                        lostData(replica),
+                        sharedMounts(replica))
+                .flatMap(Function.identity()));
     }
 
     /**
@@ -40,7 +43,7 @@ record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, D
         String folder = replica.origin().folder();
         if (!(replica.origin().hasSeparateFolder() || movesWrittenData(replica))
                 || folder.equals(release.origin().folder())) {
-            return changedLink(replica);
+            return Optional.empty();
         }
         return Optional.of(refusal(
                 "files",
@@ -49,17 +52,19 @@ record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, D
                 remedy(replica)));
     }
 
-    private Optional<Objection> changedLink(Replica replica) {
+    private Stream<Objection> changedLinks(Replica replica) {
         return replica.relinkedMounts().stream()
-                .filter(before ->
-                        before.isWritable() && release.mounts().stream().anyMatch(before::hasSourceOf))
-                .findFirst()
-                .map(before -> refusal(
-                        "files",
-                        "a link to the project folder " + replica.origin().folder()
-                                + " has changed since the old replicas started, so the writable mount at "
-                                + before.path() + " may have moved",
-                        confirmingData()));
+                .filter(moved -> moved.mount().isWritable()
+                        && release.mounts().stream()
+                                .anyMatch(next -> next.isWritable() && next.hasSourceOf(moved.mount())))
+                .map(
+                        moved -> refusal(
+                                MOUNTS,
+                                "the source of the writable mount at "
+                                        + moved.mount().path() + " now leads to " + moved.target()
+                                        + ", which was not found among the mounts of the old replicas",
+                                "make " + moved.mount().source()
+                                        + " lead to the service's data, or make the mount read-only. To use the new folder, write its path without links in the Compose file or in --project-directory"));
     }
 
     /** With the old folder and without {@code --file}, Compose would read the files of the old release. */
@@ -68,12 +73,8 @@ record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, D
                 ? "to keep the paths of the service, give --project-directory "
                         + replica.origin().folder()
                         + ", and --file for each Compose file. If its data has moved, give the new folder instead"
-                : confirmingData();
-    }
-
-    private String confirmingData() {
-        return "make sure that each writable bind mount leads to the service's data, for example through a link. Then give --project-directory "
-                + release.origin().folder();
+                : "make sure that each writable bind mount leads to the service's data, for example through a link. Then give --project-directory "
+                        + release.origin().folder();
     }
 
     private boolean movesWrittenData(Replica replica) {

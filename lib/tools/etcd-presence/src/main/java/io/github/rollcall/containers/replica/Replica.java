@@ -25,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
  * @param ownEndpoints the container's own addresses, each without a port and with each exposed port
  * @param hostTargets the names of the targets whose member is the whole host
  * @param mounts its volumes and bind mounts, sorted by their paths
- * @param relinkedMounts the bind mounts that a changed link to the project's folder may have moved since its last start
+ * @param relinkedMounts the bind mounts that a changed link has moved since it started. Empty unless it is running.
  */
 @NullMarked
 public record Replica(
@@ -42,7 +42,7 @@ public record Replica(
         Set<String> hostTargets,
         Addresses addresses,
         List<Mount> mounts,
-        List<Mount> relinkedMounts,
+        List<RelinkedMount> relinkedMounts,
         Origin origin) {
     public enum State {
         /** The container has never started. */

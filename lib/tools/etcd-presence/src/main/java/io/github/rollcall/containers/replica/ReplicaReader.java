@@ -15,7 +15,6 @@ import io.github.rollcall.containers.docker.PublishedPorts;
 import io.github.rollcall.containers.docker.RunningContainer;
 import io.github.rollcall.loadbalancer.Member;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -132,12 +131,15 @@ public record ReplicaReader(Function<RunningContainer, Publication> rules, Funct
         return mounts.stream().sorted(Comparator.comparing(Mount::path)).toList();
     }
 
-    private static List<Mount> relinkedMounts(JsonNode inspected) {
-        Path folder = Path.of("/", label(inspected, "project.working_dir"));
-        return Optional.ofNullable(inspected.at("/State/StartedAt").textValue())
-                .flatMap(start -> FolderLink.changedSince(Instant.parse(start), folder))
-                .map(link -> mounts(inspected).stream().filter(link::moves).toList())
-                .orElse(List.of());
+    /** A container without a process has nothing mounted, and would follow the changed links at its own next start. */
+    private static List<RelinkedMount> relinkedMounts(JsonNode inspected) {
+        if (inspected.at("/State/Pid").asLong() == 0) {
+            return List.of();
+        }
+        String id = inspected.path("Id").asText();
+        return mounts(inspected).stream()
+                .flatMap(mount -> RelinkedMount.find(mount, () -> MountTable.ofContainer(id)).stream())
+                .toList();
     }
 
     private static Replica.State state(JsonNode state) {
