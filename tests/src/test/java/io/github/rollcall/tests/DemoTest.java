@@ -13,6 +13,7 @@ import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.tool.internal.ProcessEntry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -264,7 +265,9 @@ class DemoTest {
     }
 
     private void assertNothingIsLeft(List<ProcessHandle> started) {
-        assertThat(started).noneMatch(ProcessHandle::isAlive);
+        // ProcessHandle.isAlive() is also true of an orphan that has exited, until process 1 reaps it.
+        assertThat(started.stream().flatMap(process -> ProcessEntry.of(process.pid()).stream()))
+                .isEmpty();
         assertThat(Path.of(exported("ETCD_DATA_DIR")).getParent()).doesNotExist();
     }
 
