@@ -28,7 +28,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- What the tools name as theirs: ./jbang and a release give it. -->
@@ -297,7 +297,7 @@
         <artifactId>jetcd-core</artifactId>
         <version>${jetcd.version}</version>
         <exclusions>
-          <!-- What vertx-core asks for on JDK 21 and later only, and nothing here loads. -->
+          <!-- vertx-core requests these, but nothing here loads them. -->
           <exclusion>
             <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>
@@ -394,7 +394,7 @@
         <artifactId>httpclient5</artifactId>
         <version>${httpclient5.version}</version>
       </dependency>
-      <!-- jetcd asks for 3.25, which makes JDK 24 and later warn of sun.misc.Unsafe at each start; it runs what was generated for that. -->
+      <!-- jetcd asks for 3.25, which makes Java warn of sun.misc.Unsafe at each start; it runs what was generated for that. -->
       <dependency>
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
@@ -522,6 +522,31 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>${maven.compiler.release}</version>
+                  <message>Rollcall needs JDK ${maven.compiler.release} or later: install one, or set JAVA_HOME</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                  <message>Rollcall needs Maven 3.10 or later: install it from https://maven.apache.org</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Checked by verify; mended by mvn -N spotless:apply. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>

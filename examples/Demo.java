@@ -1,10 +1,10 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
-//JAVA 17+
+//JAVA 25+
 // The serial collector and the first-tier compiler need the least memory and CPU time.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx96m
 // The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
+//COMPILE_OPTIONS --release 25 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
 // In a checkout, first run ./jbang --version once to build these libraries.
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom
 //DEPS io.github.rollcall:rollcall-core:0.20.0

@@ -51,7 +51,7 @@
           <proc>none</proc>
           <compilerArgs>
             <arg>-Xlint:all,-processing</arg>
-            <!-- The default concatenation generates classes at run time, which JDK 17 cannot put into a class archive. -->
+            <!-- The default concatenation generates classes at run time, which slows down a start without a class archive. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>

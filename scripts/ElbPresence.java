@@ -1,5 +1,5 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
-//JAVA 17+
+//JAVA 25+
 // In a checkout, first run ./jbang --version once to build these libraries.
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom
 //DEPS io.github.rollcall:rollcall-elb-presence:0.20.0
@@ -215,4 +215,4 @@ class ElbPresence extends Tool {
 //RUNTIME_OPTIONS -XX:-MaxFDLimit -XX:-UsePerfData --enable-native-access=ALL-UNNAMED
 //RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=5000
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
+//COMPILE_OPTIONS --release 25 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1

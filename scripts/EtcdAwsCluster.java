@@ -1,5 +1,5 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
-//JAVA 17+
+//JAVA 25+
 // In a checkout, first run ./jbang --version once to build these libraries.
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom
 //DEPS io.github.rollcall:rollcall-etcd-aws-cluster:0.20.0
@@ -274,4 +274,4 @@ class EtcdAwsCluster extends Tool {
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::update,0.0002
 //RUNTIME_OPTIONS -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileCalls -XX:-C1ProfileBranches
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
+//COMPILE_OPTIONS --release 25 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1

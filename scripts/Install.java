@@ -1,5 +1,5 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
-//JAVA 17+
+//JAVA 25+
 // In a checkout, first run ./jbang --version once to build these libraries.
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom
 //DEPS io.github.rollcall:rollcall-install:0.20.0
@@ -140,4 +140,4 @@ class Install extends Tool {
 // These options make the JVM start faster and use less memory. See docs/java.md#the-options-in-the-scripts.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx128m
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
+//COMPILE_OPTIONS --release 25 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1

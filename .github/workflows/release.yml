@@ -33,6 +33,7 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+      - run: .github/install-maven
       - name: Build the bundles and packages
         env:
           MAINTAINER: ${{ vars.PACKAGE_MAINTAINER }}
@@ -137,7 +138,8 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
+      - run: .github/install-maven
       - uses: actions/download-artifact@v8
         with:
           pattern: bundles-*

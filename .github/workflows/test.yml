@@ -15,10 +15,6 @@ permissions:
 
 jobs:
   core:
-    strategy:
-      fail-fast: false
-      matrix:
-        java: ["17", "25"]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
@@ -30,7 +26,8 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: "25"
+      - run: .github/install-maven
       # The tests start their own dockerd, which needs root. Git refuses a checkout of another user unless it is marked as safe.
       - name: Run the checks, the quick tests and the core tests
         run: |
@@ -40,7 +37,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: reports-core-${{ matrix.java }}
+          name: reports-core
           path: tests/target/surefire-reports
 
   rest:
@@ -64,8 +61,8 @@ jobs:
         run: |
           apt-get update
           # setup-java verifies the signature of the JDK with gpg.
-          apt-get install --yes --no-install-recommends binutils ca-certificates curl git gpg gpg-agent iproute2 iptables jq maven \
-            openjdk-17-jdk-headless openssl procps python3-venv strace systemd unzip xz-utils zsh zstd
+          apt-get install --yes --no-install-recommends binutils ca-certificates curl git gpg gpg-agent iproute2 iptables jq \
+            openssl procps python3-venv strace systemd unzip xz-utils zsh zstd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
           # Debian's AWS CLI is too old for the test of the guide.
           python3 -m venv /opt/awscli
@@ -80,13 +77,12 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+      - run: .github/install-maven
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - name: Run the tests on JDK 17, and some of them again on the newest JDK
-        run: |
-          export JAVA25_HOME="$JAVA_HOME" JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64
-          PATH="$JAVA_HOME/bin:$PATH" tests/run --${{ matrix.tier }}
+      - name: Run the tests
+        run: tests/run --${{ matrix.tier }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

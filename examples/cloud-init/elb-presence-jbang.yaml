@@ -1,6 +1,6 @@
 #cloud-config
 # Like elb-presence.yaml, but installs the tool with JBang instead of a bundle. It downloads JBang from jbang.dev, the
-# libraries from Maven Central and Rollcall from its catalog.
+# libraries from Maven Central and Rollcall from its catalog. It installs JDK 25, which Debian 12 lacks.
 # It is written for Debian, Ubuntu and Amazon Linux 2023.
 # Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:

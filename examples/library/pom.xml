@@ -6,8 +6,7 @@
   <artifactId>tg-watch</artifactId>
   <version>1.0</version>
   <properties>
-    <maven.compiler.source>17</maven.compiler.source>
-    <maven.compiler.target>17</maven.compiler.target>
+    <maven.compiler.release>25</maven.compiler.release>
   </properties>
   <dependencyManagement>
     <dependencies>

@@ -1,7 +1,7 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //DESCRIPTION Lists the load balancers whose members differ from lbmanager's keys in etcd.
-//JAVA 17+
-//COMPILE_OPTIONS --release 17
+//JAVA 25+
+//COMPILE_OPTIONS --release 25
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1
 // In a checkout, first run ./jbang --version once to build these libraries.
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom

@@ -2,7 +2,7 @@
 //DESCRIPTION Shows clustercron's master of each fleet.
 // A name without a prefix, such as tg/, is a classic load balancer.
 // Usage: [AWS_PROFILE=NAME] who-is-master.jsh [--region REGION] FLEET...
-//JAVA 17+
+//JAVA 25+
 // In a checkout, first run ./jbang --version once to build these libraries.
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom
 //DEPS io.github.rollcall:rollcall-scripting:0.20.0

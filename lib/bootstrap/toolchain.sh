@@ -6,7 +6,7 @@ find_jdk() {
   local javac version
   if [ -n "${JAVA_HOME:-}" ]; then javac=$JAVA_HOME/bin/javac; else javac=$(command -v javac || true); fi
   [ -x "$javac" ] || fail "no JDK ${JAVA_HOME:+at JAVA_HOME, $JAVA_HOME }was found: install one, version $needs_java \
-or later (Debian: apt-get install default-jdk-headless; Amazon Linux: dnf install java-17-amazon-corretto-devel)" 69
+or later (Debian: apt-get install openjdk-25-jdk-headless; Amazon Linux: dnf install java-25-amazon-corretto-devel)" 69
   java=$(dirname "$(readlink -f "$javac")")/java
   # This file answers without starting a JVM.
   version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "${java%/bin/java}/release" 2>/dev/null || true)
@@ -15,8 +15,7 @@ or later (Debian: apt-get install default-jdk-headless; Amazon Linux: dnf instal
 }
 
 need_maven() {
-  command -v mvn >/dev/null || fail "Maven is needed $1: install it (Debian: apt-get install maven; \
-Amazon Linux: dnf install maven)" 69
+  command -v mvn >/dev/null || fail "Maven is needed $1: install version 3.10 or later from https://maven.apache.org" 69
 }
 
 # Runs Maven in a folder of its own, silently; what it says is shown when it fails. For a run this short the JVM's second

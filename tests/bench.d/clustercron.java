@@ -1,7 +1,7 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //DESCRIPTION clustercron beside awscli one-liners for the same question, etcdctl lock for --slot, and boto3 for a slot
 // in S3.
-//JAVA 17+
+//JAVA 25+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom

@@ -1,6 +1,6 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //DESCRIPTION etcd-aws-cluster beside a shell script that does the naive job with awscli, curl and jq.
-//JAVA 17+
+//JAVA 25+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom

@@ -1,6 +1,6 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //DESCRIPTION Compares backup and restore by etcd-aws-cluster with etcdctl plus the AWS CLI.
-//JAVA 17+
+//JAVA 25+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
 // The bucket is in this heap. Its pages are mapped in advance, so that no measured run pays for that.

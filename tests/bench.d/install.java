@@ -1,6 +1,6 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //DESCRIPTION From nothing to registered: a bundle in its two forms, the catalog, an image, and the original's way.
-//JAVA 17+
+//JAVA 25+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom

@@ -1,7 +1,7 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //DESCRIPTION lbmanager: how soon, how many calls, at rest, and under faults; beside a shell loop of etcdctl and
 // awscli.
-//JAVA 17+
+//JAVA 25+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom

@@ -1,6 +1,6 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //DESCRIPTION Builds the commands that the benchmarks run, and prints the sizes of the bundles.
-//JAVA 17+
+//JAVA 25+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom

@@ -1,6 +1,6 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //DESCRIPTION Counts the requests that fail while hosts restart or leave, with and without elb-presence and lbmanager.
-//JAVA 17+
+//JAVA 25+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.logging.config.file=/dev/null
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom

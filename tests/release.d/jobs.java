@@ -1,6 +1,6 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //DESCRIPTION Unpacks the bundles in a folder, and runs each tool's main job against moto and etcd on loopback.
-//JAVA 17+
+//JAVA 25+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
 //DEPS io.github.rollcall:rollcall-parent:0.20.0@pom

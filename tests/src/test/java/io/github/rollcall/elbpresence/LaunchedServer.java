@@ -83,7 +83,7 @@ public enum LaunchedServer {
 
     /** Returns the folder whose {@code bin} has Node.js and npm. Skips the calling test if it is missing. */
     public static Path node() {
-        return fetched(Servers.cache().resolve("conda/nodejs"));
+        return fetched(Servers.cache().resolve("conda/nodejs-26"));
     }
 
     /** Returns the folder with the Python modules of a Debian package. Skips the calling test if it is missing. */

@@ -41,7 +41,7 @@ class InstallerScriptTest {
         Programs.write(bin.resolve("id"), "#!/bin/sh\necho 0\n");
         Programs.write(bin.resolve("rpm"), "#!/bin/sh\nexit 1\n");
         Programs.write(folder.resolve("etcd"), "#!/bin/sh\necho 'etcd Version: 3.5.13'\n");
-        Programs.write(folder.resolve("javac"), "#!/bin/sh\necho 'javac 17.0.1'\n");
+        Programs.write(folder.resolve("javac"), "#!/bin/sh\necho 'javac 25.0.1'\n");
         record("systemctl", "");
         record("sleep", "");
         record("dnf", "case $3 in etcd) cp etcd bin ;; java-*) cp javac bin ;; esac");
@@ -76,7 +76,7 @@ class InstallerScriptTest {
                 .contains("systemctl enable --now --no-block crond")
                 .filteredOn(line -> line.startsWith("dnf "))
                 .map(line -> line.replace("dnf -y install ", ""))
-                .containsExactly("nginx", "cronie", "docker", "java-17-amazon-corretto-devel", "spal-release", "etcd");
+                .containsExactly("nginx", "cronie", "docker", "java-25-amazon-corretto-devel", "spal-release", "etcd");
     }
 
     @Test

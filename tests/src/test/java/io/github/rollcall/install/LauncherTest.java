@@ -57,15 +57,15 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1.8.0_402", "9.0.4", "11.0.22", "16"})
+    @ValueSource(strings = {"1.8.0_402", "9.0.4", "11.0.22", "17.0.10", "21.0.2", "24"})
     void aJavaThatIsTooOldIsNamed(String version) throws IOException {
         java(version);
 
-        assertFails("java is older than Java 17: install a newer JDK, or set JAVA_HOME");
+        assertFails("java is older than Java 25: install a newer JDK, or set JAVA_HOME");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"17", "17.0.10", "21.0.2", "25-ea"})
+    @ValueSource(strings = {"25", "25.0.3", "26-ea", "31"})
     void anyOtherRunsTheTool(String version) throws IOException {
         java(version);
 

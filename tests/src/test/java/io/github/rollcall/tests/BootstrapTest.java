@@ -117,7 +117,7 @@ class BootstrapTest {
                 "--quiet build elb-presence",
                 "--quiet info tools elb-presence",
                 "-Dx=a.b elb-presence",
-                "--java 17+ elb-presence")) {
+                "--java 25+ elb-presence")) {
             assertThat(givenToJbang(how)).isEqualTo(how.replace("elb-presence", tool));
         }
         for (String how : List.of(
@@ -379,22 +379,22 @@ class BootstrapTest {
     void whatIsMissingIsNamedInOneSentence() throws Exception {
         ToolRunner tool = jbang(ToolRunner.root(), "elb-presence");
         Path old = Files.createDirectories(folder.resolve("jdk/bin")).getParent();
-        Files.writeString(old.resolve("release"), "JAVA_VERSION=\"11.0.2\"\n");
+        Files.writeString(old.resolve("release"), "JAVA_VERSION=\"24.0.2\"\n");
         Programs.write(old.resolve("bin/javac"), "#!/bin/sh\n");
 
         assertFails(
                 69,
                 tool.env("PATH", pathWithout("javac").toString()).env("JAVA_HOME", null),
-                "no JDK was found: install one, version 17 or later (Debian: apt-get install");
+                "no JDK was found: install one, version 25 or later (Debian: apt-get install");
         assertFails(69, tool.env("JAVA_HOME", "/nowhere"), "no JDK at JAVA_HOME, /nowhere was");
         assertFails(
                 69,
                 tool.env("JAVA_HOME", old.toString()),
-                "the JDK at " + old + " is too old (11): install version 17 or later");
+                "the JDK at " + old + " is too old (24): install version 25 or later");
         assertFails(
                 69,
                 tool.env("PATH", pathWithout("mvn").toString()).env("JBANG_REPO", folder + "/empty"),
-                "Maven is needed to build the Rollcall library: install it (Debian: apt-get install maven");
+                "Maven is needed to build the Rollcall library: install version 3.10 or later");
         assertFails(
                 78, tool.env("XDG_CACHE_HOME", "/dev/null"), "cannot write to /dev/null/rollcall: set XDG_CACHE_HOME");
     }

@@ -97,7 +97,7 @@ class CatalogTest {
         assertThat(Files.isExecutable(script)).isTrue();
         assertThat(directives(script, "COMPILE_OPTIONS"))
                 .as("what is built on any JDK runs on the oldest")
-                .containsExactly("--release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1");
+                .containsExactly("--release 25 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1");
     }
 
     /** Otherwise JDK 24 and later print a warning when the tool notifies systemd. The shell only passes JNA on to scripts. */

@@ -137,13 +137,11 @@ install_packages() {
   fi
 }
 
-has_jdk() { javac -version 2>&1 | grep -Eq '^javac (1[7-9]|[2-9][0-9])'; }
+has_jdk() { javac -version 2>&1 | grep -Eq '^javac (2[5-9]|[3-9][0-9])'; }
 
 install_jdk() {
-  has_jdk || install_packages default-jdk-headless java-17-amazon-corretto-devel
-  # On Ubuntu 22.04 the default JDK is Java 11.
-  has_jdk || install_packages openjdk-17-jdk-headless java-17-amazon-corretto-devel
-  has_jdk || fail 78 'Rollcall needs JDK 17 or later: install one, or use a bundle'
+  has_jdk || install_packages openjdk-25-jdk-headless java-25-amazon-corretto-devel
+  has_jdk || fail 78 'Rollcall needs JDK 25 or later as javac on the PATH: install or select one, or use a bundle'
 }
 
 install_etcd() {

@@ -24,8 +24,8 @@ if [ ! -x "$java" ]; then
   java=${JAVA_HOME:+$JAVA_HOME/bin/java}
   [ -x "$java" ] || java=java
   command -v "$java" >/dev/null || fail "no $java: install a JDK, or set JAVA_HOME"
-  case $("$java" -version 2>&1) in *' version "1.'* | *' version "9'* | *' version "1'[0-6]*)
-    fail "$java is older than Java 17: install a newer JDK, or set JAVA_HOME" ;;
+  case $("$java" -version 2>&1) in *' version "'[19]* | *' version "2'[0-4]*)
+    fail "$java is older than Java 25: install a newer JDK, or set JAVA_HOME" ;;
   esac
 fi
 # Java decodes arguments according to the locale. bash prints a warning if this locale is not installed.

@@ -44,10 +44,10 @@ class OtherMethodsBootTest extends WebScene {
                 "/jdk.status",
                 """
 
-                Package: default-jdk-headless
+                Package: openjdk-25-jdk-headless
                 Status: install ok installed
                 Architecture: all
-                Version: 17
+                Version: 25
                 Maintainer: unknown
                 Description: the JDK of the tests
                 """);
