@@ -551,7 +551,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <inherited>false</inherited>
         <configuration>
           <java>
@@ -563,7 +563,7 @@
               <include>examples/**/*.java</include>
             </includes>
             <palantirJavaFormat>
-              <version>2.74.0</version>
+              <version>2.103.0</version>
             </palantirJavaFormat>
             <!-- JBang reads its directives only without the space that the formatter puts there. -->
             <replaceRegex>

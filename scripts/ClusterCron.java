@@ -269,8 +269,9 @@ class ClusterCron extends Tool {
 
         @Override
         public Integer call() {
-            try (JobStorage storage = store.storage(() -> etcd.connect(Duration.ofSeconds(5)), () -> aws.withBotoFiles()
-                    .clients())) {
+            try (JobStorage storage = store.storage(
+                    () -> etcd.connect(Duration.ofSeconds(5)),
+                    () -> aws.withBotoFiles().clients())) {
                 return run(new JobCommands(storage, System.out));
             }
         }

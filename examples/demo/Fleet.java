@@ -39,9 +39,11 @@ final class Fleet {
     /** Adds an empty target group of type instance. */
     void addTargetGroup(String name) {
         moto.targetGroup(name, TargetTypeEnum.INSTANCE);
-        balancers.put("tg/" + name, () -> moto.targets(name).stream()
-                .map(target -> target.split(":", 2)[0])
-                .toList());
+        balancers.put(
+                "tg/" + name,
+                () -> moto.targets(name).stream()
+                        .map(target -> target.split(":", 2)[0])
+                        .toList());
     }
 
     /** Adds an empty S3 bucket, and returns its name. */

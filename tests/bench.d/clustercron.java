@@ -48,8 +48,7 @@ class ClusterCronBench {
     private static final String AWS_ELB =
             "[ \"$(aws elb describe-instance-health --load-balancer-name \"$1\" --output text --query"
                     + " \"InstanceStates[?State=='InService'].InstanceId\" | tr '\\t' '\\n' | sort | head -n 1)\" = \"$2\" ]";
-    private static final String BOTO3_ELB =
-            """
+    private static final String BOTO3_ELB = """
             import boto3, sys
             states = boto3.client("elb").describe_instance_health(LoadBalancerName=sys.argv[1])["InstanceStates"]
             up = sorted(s["InstanceId"] for s in states if s["State"] == "InService")
@@ -57,8 +56,7 @@ class ClusterCronBench {
             """;
 
     /** Elects in the own group, honors a pause, claims the hour, records the run, and looks for old slots, as clustercron does. */
-    private static final String BOTO3_SLOT =
-            """
+    private static final String BOTO3_SLOT = """
             import boto3, json, subprocess, sys, time
             me, job = sys.argv[1:3]
             scaling, s3 = boto3.client("autoscaling"), boto3.client("s3")

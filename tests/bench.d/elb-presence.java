@@ -42,15 +42,13 @@ import java.util.logging.Level;
 import java.util.stream.Stream;
 
 class ElbPresenceBench {
-    private static final String SHELL =
-            """
+    private static final String SHELL = """
             trap 'aws elb deregister-instances-from-load-balancer --load-balancer-name "$1" --instances "$2" >/dev/null;
                   exit 0' TERM
             aws elb register-instances-with-load-balancer --load-balancer-name "$1" --instances "$2" >/dev/null
             while :; do sleep 3600 & wait $!; done
             """;
-    private static final String BOTO3 =
-            """
+    private static final String BOTO3 = """
             import signal, sys, boto3
             name, instance = sys.argv[1], [{"InstanceId": sys.argv[2]}]
             elb = boto3.client("elb")
@@ -64,8 +62,7 @@ class ElbPresenceBench {
                 signal.pause()
             """;
 
-    private static final String BOTO3_CALL =
-            """
+    private static final String BOTO3_CALL = """
             import boto3, sys
             boto3.client("elb").register_instances_with_load_balancer(
                 LoadBalancerName=sys.argv[1], Instances=[{"InstanceId": sys.argv[2]}])

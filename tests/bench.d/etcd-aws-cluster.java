@@ -38,8 +38,7 @@ class EtcdAwsClusterBench {
     private static final String SHELL_NAME = "sh, awscli, curl and jq";
 
     /** Reads the group, adds this node through the first member that responds, and prints the result. It checks nothing. */
-    private static final String SHELL =
-            """
+    private static final String SHELL = """
             set -eu
             id=$1 client=$2 peer=$3
             group=$(aws autoscaling describe-auto-scaling-instances --instance-ids "$id" |

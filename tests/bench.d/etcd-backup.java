@@ -58,16 +58,14 @@ class EtcdBackupBench {
     private static final int PUTS_PER_TRANSACTION = 128;
 
     /** Both methods check the structure of the database before the backup becomes visible. */
-    private static final String SAVE =
-            """
+    private static final String SAVE = """
             etcdctl "$@" snapshot save "$FOLDER/snapshot.db"
             etcdctl snapshot status "$FOLDER/snapshot.db"
             aws s3 cp --quiet --sse AES256 "$FOLDER/snapshot.db" "$STORE/snapshot.db"
             rm "$FOLDER/snapshot.db"
             """;
 
-    private static final String RESTORE =
-            """
+    private static final String RESTORE = """
             aws s3 cp --quiet "$STORE/snapshot.db" "$FOLDER/snapshot.db"
             etcdctl snapshot restore "$FOLDER/snapshot.db" --data-dir "$1"
             rm "$FOLDER/snapshot.db"

@@ -44,8 +44,7 @@ import java.util.stream.IntStream;
 
 class EtcdPresenceBench {
     /** One lease, kept alive by etcdctl; one docker inspect and one etcdctl put a port and event. */
-    private static final String SHELL =
-            """
+    private static final String SHELL = """
             lease=$(etcdctl lease grant 60 | cut -d' ' -f2)
             etcdctl lease keep-alive "$lease" >/dev/null &
             trap 'kill %1; etcdctl lease revoke "$lease" >/dev/null; exit 0' TERM

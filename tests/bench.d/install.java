@@ -46,8 +46,7 @@ class InstallBench {
             + "LoadBalancerName=sys.argv[1], Instances=[{'InstanceId': sys.argv[2]}]); signal.pause()";
 
     /** Two Debians in Docker, one with boto3, and the image of examples/docker on the other. */
-    private static final String IMAGES =
-            """
+    private static final String IMAGES = """
             set -e
             make() {
               mmdebstrap --mode=root --variant=minbase --include="$2" --dpkgopt='path-exclude=/usr/share/doc/*' \
@@ -136,11 +135,7 @@ class InstallBench {
                 .skip(1)
                 .mapToDouble(InstallBench::mebibytes)
                 .sum();
-        ways.add(new Way(
-                "catalog",
-                pulled,
-                "",
-                """
+        ways.add(new Way("catalog", pulled, "", """
                 mkdir .m2
                 echo "<settings><mirrors><mirror><id>central</id><mirrorOf>central</mirrorOf><url>$url/central</url></mirror></mirrors></settings>" \
                   > .m2/settings.xml
@@ -149,8 +144,7 @@ class InstallBench {
                 jbang --quiet trust add "$url/"
                 command=$(jbang --quiet elb-presence@$url/jbang-catalog.json%s) || [ $? = 255 ]
                 eval "exec $command"
-                """
-                        .formatted(jbang, OPTIONS)));
+                """.formatted(jbang, OPTIONS)));
     }
 
     private void addImage(String image, String command) {

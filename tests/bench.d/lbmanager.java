@@ -48,8 +48,7 @@ import software.amazon.awssdk.services.elasticloadbalancing.model.Instance;
 class LbManagerBench {
     private static final Duration ADDED = Duration.ofMillis(50);
     /** One AWS call an event, as such a loop is written. */
-    private static final String SHELL =
-            """
+    private static final String SHELL = """
             etcdctl watch --prefix /lbManager/elb/ | while read -r event; do
               read -r key; if [ "$event" = PUT ]; then read -r value; else read -r value; fi
               member=${key##*/} rest=${key%/*/*} name=${rest##*/}
@@ -59,8 +58,7 @@ class LbManagerBench {
             """;
 
     /** What a cron job does: the keys, the members, and what is missing put in. */
-    private static final String SHELL_ONCE =
-            """
+    private static final String SHELL_ONCE = """
             want=$(etcdctl get --prefix --keys-only /lbManager/elb/ | sed -n 's|.*/||p' | sort)
             have=$(aws elb describe-load-balancers --load-balancer-names "$1" --output text --query \
               'LoadBalancerDescriptions[0].Instances[].InstanceId' | tr '\\t' '\\n' | sort)
@@ -69,8 +67,7 @@ class LbManagerBench {
             """;
 
     private static final String BOTO3 = "one call from python3 and boto3";
-    private static final String BOTO3_CALL =
-            """
+    private static final String BOTO3_CALL = """
             import boto3, sys
             boto3.client("elb").register_instances_with_load_balancer(
                 LoadBalancerName=sys.argv[1], Instances=[{"InstanceId": sys.argv[2]}])
@@ -477,8 +474,9 @@ class LbManagerBench {
                 StandInElb aws = StandInElb.start()) {
             aws.delay(slow ? ADDED : Duration.ZERO);
             aws.make(names(balancers), members(100));
-            putAll(etcd, names(balancers).stream().flatMap(n -> members(100).stream()
-                    .map(m -> key(n, m))));
+            putAll(
+                    etcd,
+                    names(balancers).stream().flatMap(n -> members(100).stream().map(m -> key(n, m))));
             try (Run run = manager(aws, etcd, "--resync", resync + "s").start()) {
                 run.says("ready");
                 // The start is over after the first of them.

@@ -110,16 +110,13 @@ public final class Alerts {
     private static Set<String> evaluate(String input) throws IOException {
         Path folder = Servers.newFolder("alerts");
         try {
-            Path test = Files.writeString(
-                    folder.resolve("test.yml"),
-                    """
+            Path test = Files.writeString(folder.resolve("test.yml"), """
                     rule_files: %s
                     tests:
                       - interval: 1m
                         promql_expr_test: [{expr: 'ALERTS{alertstate="firing"}', eval_time: %dm, exp_samples: []}]
                         input_series:
-                    %s"""
-                            .formatted(ruleFiles(), MINUTES, input));
+                    %s""".formatted(ruleFiles(), MINUTES, input));
             ToolRun run = ToolRunner.command(PrometheusServer.promtool(), "test", "rules", test.toString())
                     .run();
             Set<String> names = ALERT_NAME

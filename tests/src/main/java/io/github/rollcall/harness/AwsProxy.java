@@ -183,8 +183,7 @@ public final class AwsProxy implements AutoCloseable {
                 <DescribeInstanceHealthResult><InstanceStates><member><InstanceId>%s</InstanceId><State>%s</State>
                 <ReasonCode>%s</ReasonCode><Description>%s</Description></member></InstanceStates>
                 </DescribeInstanceHealthResult></DescribeInstanceHealthResponse>
-                """
-                .formatted(id, state, reason, description);
+                """.formatted(id, state, reason, description);
     }
 
     /** The answer of {@code DescribeTargetHealth} for one target. */
@@ -195,8 +194,7 @@ public final class AwsProxy implements AutoCloseable {
                 <Target><Id>%s</Id><Port>%d</Port></Target>
                 <TargetHealth><State>%s</State><Reason>%s</Reason><Description>%s</Description></TargetHealth>
                 </member></TargetHealthDescriptions></DescribeTargetHealthResult></DescribeTargetHealthResponse>
-                """
-                .formatted(id, port, state, reason, description);
+                """.formatted(id, port, state, reason, description);
     }
 
     /** How many calls of an operation have come in so far. */
@@ -244,14 +242,13 @@ public final class AwsProxy implements AutoCloseable {
         String[] withBody = which.split(" with ", 2);
         String[] inRegion = withBody[0].split("@", 2);
         String operation = inRegion[0];
-        MappingBuilder request =
-                switch (operation) {
-                    case ANY -> any(anyUrl());
-                    case "ListResourceRecordSets" -> get(urlPathMatching(RECORD_SETS));
-                    case "ChangeResourceRecordSets" -> post(urlPathMatching(RECORD_SETS));
-                    case "GetChange" -> get(urlPathMatching("/2013-04-01/change/.*"));
-                    default -> any(anyUrl()).withRequestBody(matching("(?s)(.*&)?Action=" + operation + "(&.*)?"));
-                };
+        MappingBuilder request = switch (operation) {
+            case ANY -> any(anyUrl());
+            case "ListResourceRecordSets" -> get(urlPathMatching(RECORD_SETS));
+            case "ChangeResourceRecordSets" -> post(urlPathMatching(RECORD_SETS));
+            case "GetChange" -> get(urlPathMatching("/2013-04-01/change/.*"));
+            default -> any(anyUrl()).withRequestBody(matching("(?s)(.*&)?Action=" + operation + "(&.*)?"));
+        };
         if (inRegion.length == 2) {
             request.withHeader("Authorization", containing("/" + inRegion[1] + "/"));
         }

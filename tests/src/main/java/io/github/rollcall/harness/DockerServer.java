@@ -172,8 +172,7 @@ public final class DockerServer implements AutoCloseable {
      * of an installed Docker, and it would expect systemd to manage its control groups.
      */
     private List<String> dockerd() {
-        String start =
-                """
+        String start = """
                 ip link set lo up || exit
                 for folder in /run /etc/docker; do
                   [ ! -d "$folder" ] || mount -t tmpfs -o mode=755 none "$folder" || exit
@@ -202,8 +201,7 @@ public final class DockerServer implements AutoCloseable {
 
     /** Podman needs its own C library, so it runs in its own root. It writes only to our folder and to its own /dev. */
     private List<String> podman() {
-        String start =
-                """
+        String start = """
                 ip link set lo up || exit
                 root=$1 ours=$2
                 mount --bind "$root" "$root" && mount -t proc proc "$root/proc" || exit

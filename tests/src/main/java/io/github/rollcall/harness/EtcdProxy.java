@@ -287,8 +287,9 @@ public final class EtcdProxy implements AutoCloseable {
     }
 
     private ClientCall<byte[], byte[]> passOn(ServerCall<byte[], byte[]> call, Metadata headers) {
-        ManagedChannel channel =
-                channels.computeIfAbsent(etcd, url -> NettyChannelBuilder.forAddress(url.getHost(), url.getPort())
+        ManagedChannel channel = channels.computeIfAbsent(
+                etcd,
+                url -> NettyChannelBuilder.forAddress(url.getHost(), url.getPort())
                         .usePlaintext()
                         .maxInboundMessageSize(Integer.MAX_VALUE)
                         .build());

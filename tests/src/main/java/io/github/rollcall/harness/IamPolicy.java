@@ -121,8 +121,9 @@ public final class IamPolicy {
 
     /** Returns true if the action is only in statements whose Sid starts with {@code Optional}. */
     public boolean isOptional(String action) {
-        return statements.stream().filter(s -> s.actions().contains(action)).allMatch(s -> s.sid()
-                .startsWith("Optional"));
+        return statements.stream()
+                .filter(s -> s.actions().contains(action))
+                .allMatch(s -> s.sid().startsWith("Optional"));
     }
 
     /**
@@ -146,10 +147,11 @@ public final class IamPolicy {
                     conditions.getAsJsonObject(operator).entrySet()) {
                 List<String> values = context.getOrDefault(key.getKey(), List.of());
                 List<String> allowed = strings(key.getValue());
-                boolean allMatch = values.stream().allMatch(value -> allowed.stream()
-                        .anyMatch(pattern -> operator.endsWith("Like")
-                                ? matches(withWildcards(pattern), value)
-                                : pattern.equals(value)));
+                boolean allMatch = values.stream()
+                        .allMatch(value -> allowed.stream()
+                                .anyMatch(pattern -> operator.endsWith("Like")
+                                        ? matches(withWildcards(pattern), value)
+                                        : pattern.equals(value)));
                 if (!allMatch || (values.isEmpty() && !operator.startsWith("ForAllValues:"))) {
                     return false;
                 }

@@ -109,12 +109,11 @@ public record IamRequest(
             return new IamRequest("s3:" + operation, "arn:aws:s3:::" + parts[0], context, query, body);
         }
         boolean isMultipart = query.containsKey("uploadId");
-        String operation =
-                switch (method) {
-                    case "PUT", "POST" -> "PutObject";
-                    case "DELETE" -> isMultipart ? "AbortMultipartUpload" : "DeleteObject";
-                    default -> isMultipart ? "ListMultipartUploadParts" : "GetObject";
-                };
+        String operation = switch (method) {
+            case "PUT", "POST" -> "PutObject";
+            case "DELETE" -> isMultipart ? "AbortMultipartUpload" : "DeleteObject";
+            default -> isMultipart ? "ListMultipartUploadParts" : "GetObject";
+        };
         return new IamRequest("s3:" + operation, "arn:aws:s3:::" + path, Map.of(), query, body);
     }
 

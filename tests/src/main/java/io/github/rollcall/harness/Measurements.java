@@ -20,8 +20,7 @@ import java.util.stream.Stream;
  */
 public final class Measurements {
     /** Says what wait4(2) says of a command: seconds, seconds of CPU, KiB at the peak of its largest process, exit code. */
-    private static final String WAIT4 =
-            """
+    private static final String WAIT4 = """
             import os, sys, time
             start = time.monotonic()
             pid = os.fork()

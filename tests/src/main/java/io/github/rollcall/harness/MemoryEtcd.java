@@ -305,10 +305,12 @@ public final class MemoryEtcd implements AutoCloseable {
 
     private ServerServiceDefinition cluster() {
         return ServerServiceDefinition.builder(ClusterGrpc.SERVICE_NAME)
-                .addMethod(serve(ClusterGrpc.getMemberListMethod(), request -> MemberListResponse.newBuilder()
-                        .setHeader(header())
-                        .addAllMembers(members.values())
-                        .build()))
+                .addMethod(serve(
+                        ClusterGrpc.getMemberListMethod(),
+                        request -> MemberListResponse.newBuilder()
+                                .setHeader(header())
+                                .addAllMembers(members.values())
+                                .build()))
                 .addMethod(serve(ClusterGrpc.getMemberAddMethod(), request -> {
                     list(new EtcdMember(
                             members.lastKey() + 1, "", request.getPeerURLsList(), List.of(), request.getIsLearner()));

@@ -90,13 +90,10 @@ public final class MetadataServer implements AutoCloseable {
     public MetadataServer withRole(String accessKey, String secretKey, String sessionToken) {
         String list = "/latest/meta-data/iam/security-credentials/";
         data.put(list, "role");
-        data.put(
-                list + "role",
-                """
+        data.put(list + "role", """
                 {"Code": "Success", "Type": "AWS-HMAC", "AccessKeyId": "%s", "SecretAccessKey": "%s", "Token": "%s",
                  "LastUpdated": "2026-01-01T00:00:00Z", "Expiration": "2126-01-01T00:00:00Z"}
-                """
-                        .formatted(accessKey, secretKey, sessionToken));
+                """.formatted(accessKey, secretKey, sessionToken));
         return this;
     }
 
@@ -133,13 +130,10 @@ public final class MetadataServer implements AutoCloseable {
         String start = DateTimeFormatter.RFC_1123_DATE_TIME
                 .format(notBefore.atOffset(ZoneOffset.UTC))
                 .substring("Mon, ".length());
-        return with(
-                MAINTENANCE,
-                """
+        return with(MAINTENANCE, """
                 [{"NotBefore": "%s", "Code": "%s", "Description": "scheduled event",
                   "EventId": "instance-event-0123456789abcdef0", "State": "%s"}]
-                """
-                        .formatted(start, code, state));
+                """.formatted(start, code, state));
     }
 
     /** Invalidates every token, as a stop and start of the instance does. */

@@ -10,8 +10,7 @@ import java.nio.file.Path;
  * processor to load it. The servers end with it. Not thread-safe.
  */
 final class MotoProcess {
-    private static final String PROGRAM =
-            """
+    private static final String PROGRAM = """
             import ctypes, gc, logging, os, signal, sys
             from moto import backends, server, settings
             from moto.core import utils

@@ -57,15 +57,12 @@ public final class PrometheusServer implements AutoCloseable {
             int port = Ports.next();
             Path folder = Servers.newFolder("prometheus");
             String quoted = targets.stream().map(t -> "'" + t + "'").collect(Collectors.joining(", "));
-            Path configuration = Files.writeString(
-                    folder.resolve("prometheus.yml"),
-                    """
+            Path configuration = Files.writeString(folder.resolve("prometheus.yml"), """
                             global: {scrape_interval: 1s}
                             scrape_configs:
                               - job_name: rollcall
                                 static_configs: [{targets: [%s]}]
-                            """
-                            .formatted(quoted));
+                            """.formatted(quoted));
             Process process = Servers.start(
                     new ProcessBuilder(
                             Servers.program(PACKAGE, "prometheus"),

@@ -120,9 +120,7 @@ class ModulesTest {
     @ParameterizedTest
     @ValueSource(strings = {"rollcall-scripting", "rollcall-etcd-presence"})
     void aMavenProjectWithoutTheParentGetsTheTestedSdkAndLogging(String module) throws IOException {
-        Files.writeString(
-                folder.resolve("pom.xml"),
-                """
+        Files.writeString(folder.resolve("pom.xml"), """
                 <project>
                   <modelVersion>4.0.0</modelVersion>
                   <groupId>com.example</groupId><artifactId>mine</artifactId><version>1</version>
@@ -130,8 +128,7 @@ class ModulesTest {
                     <dependency><groupId>io.github.rollcall</groupId><artifactId>%s</artifactId><version>%s</version></dependency>
                   </dependencies>
                 </project>
-                """
-                        .formatted(module, VERSION));
+                """.formatted(module, VERSION));
         List<String> tested = ToolRunner.classPath("LbManager").stream()
                 .filter(jar -> artifactOf(jar).matches("sdk-core|aws-core|slf4j-api"))
                 .map(jar -> ":" + artifactOf(jar) + ":jar:" + jar.getName(jar.getNameCount() - 2) + ":")

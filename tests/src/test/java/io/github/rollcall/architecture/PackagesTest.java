@@ -295,8 +295,9 @@ class PackagesTest {
     }
 
     private static void only(String types, String... packages) {
-        DescribedPredicate<JavaClass> elsewhere =
-                DescribedPredicate.describe("outside " + String.join(", ", packages), c -> Stream.of(packages)
+        DescribedPredicate<JavaClass> elsewhere = DescribedPredicate.describe(
+                "outside " + String.join(", ", packages),
+                c -> Stream.of(packages)
                         .noneMatch(name -> isIn(c, name) || c.getName().equals(ROOT + name)));
         noClasses()
                 .that(elsewhere)

@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Runs a tool with a {@code credential_process} in the foreground of a terminal, in its background, and without one. */
 class CredentialProcessTerminalTest extends AwsScene {
     /** Runs its arguments on a terminal, prints what is shown, and answers the prompt {@code code?}. */
-    private static final String TERMINAL =
-            """
+    private static final String TERMINAL = """
             import os, pty, sys
             pid, terminal = pty.fork()
             if pid == 0:

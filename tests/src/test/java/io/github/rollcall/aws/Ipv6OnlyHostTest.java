@@ -34,8 +34,7 @@ class Ipv6OnlyHostTest {
             "ip route add default dev lo && ip address add 10.0.1.7/32 dev lo && exec \"$@\"";
 
     /** The names of AWS are only resolved. The one request goes to {@code aws.test}, which the tool serves itself. */
-    private static final String HOSTS =
-            """
+    private static final String HOSTS = """
             127.0.0.1 localhost
             192.0.2.1 aws.test
             2001:db8::1 aws.test

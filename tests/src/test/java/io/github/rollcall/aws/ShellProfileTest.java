@@ -14,9 +14,7 @@ class ShellProfileTest extends SignInScene {
     void theOptionsApplyToEveryEntryPointAndToCommands() throws IOException {
         signIn("session", VALID);
         signIn("console", VALID);
-        Path script = write(
-                "script.jsh",
-                """
+        Path script = write("script.jsh", """
                 void call(Rollcall entry) { try { entry.members("elb/web"); } catch (RollcallException e) {} }
                 call(rc);
                 call(Rollcall.open("--region", "us-west-1"));

@@ -264,11 +264,7 @@ class SignInTest extends SignInScene {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'team'"'"'s sandbox' | team's sandbox
             'team'\\''s sandbox' | team's sandbox
             team\\'s\\ sandbox   | team's sandbox

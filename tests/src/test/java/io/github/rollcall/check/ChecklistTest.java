@@ -85,9 +85,7 @@ class ChecklistTest {
         InProcess.Run run = InProcess.of(Checked::new).args("--check").run();
 
         assertThat(run.exit()).isEqualTo(77);
-        assertThat(run.out())
-                .isEqualTo(
-                        """
+        assertThat(run.out()).isEqualTo("""
                         CHECK  RESULT       DETAIL
                         group  failed       denied\\n\\x1b[2J
                                             remedy: allow it

@@ -47,9 +47,7 @@ class LintScopeTest {
             program(clone.resolve(script), "#!/bin/sh\n");
         }
         program(clone.resolve("tests/servers"), "#!/bin/sh\necho \"$@\" >>\"$RECORDS/downloads\"\n");
-        program(
-                folder.resolve("bin/mvn"),
-                """
+        program(folder.resolve("bin/mvn"), """
                 #!/bin/sh
                 for option; do
                   case $option in -Drollcall.report=*) echo 'ran 1' >"${option#*=}" ;; esac

@@ -161,9 +161,8 @@ class NewCodeTest {
     @Test
     @Tag(Tier.SLOW)
     void eachCheckRejectsAFaultyFile() throws IOException {
-        List<String> java = List.of(Files.writeString(
-                        folder.resolve("Faulty.java"),
-                        """
+        List<String> java =
+                List.of(Files.writeString(folder.resolve("Faulty.java"), """
                 @org.jspecify.annotations.NullMarked
                 class Faulty { /** Returns a name. @return the name */
                     String name() {
@@ -171,8 +170,7 @@ class NewCodeTest {
                         return null;
                     }
                 }
-                """)
-                .toString());
+                """).toString());
         List<String> raw = List.of(Files.writeString(folder.resolve("Raw.java"), "interface Raw { Class type(); }")
                 .toString());
         List<String> shell = List.of(Files.writeString(folder.resolve("faulty"), "#!/bin/sh\nrm $1\n")

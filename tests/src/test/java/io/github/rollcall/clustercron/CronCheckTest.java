@@ -60,8 +60,10 @@ class CronCheckTest {
 
         new CheckProof(iam, policy, this::objects).verify(check);
 
-        assertThat(iam.requests()).filteredOn(IamRequest::isWrite).isNotEmpty().allMatch(request -> request.resource()
-                .contains("/check-"));
+        assertThat(iam.requests())
+                .filteredOn(IamRequest::isWrite)
+                .isNotEmpty()
+                .allMatch(request -> request.resource().contains("/check-"));
         assertThat(folder.resolve("ran")).doesNotExist();
 
         // The slot is still free, and the policy is enough for a real run.

@@ -34,8 +34,7 @@ class CrontabsTest {
     private static final Pattern SCHEDULE = Pattern.compile("(?m)^[*0-9]\\S*(?: +\\S+){4}(?= +root )");
 
     /** It hides this machine's crontabs, spool, PID file and syslog before cron starts. */
-    private static final String START_CRON =
-            """
+    private static final String START_CRON = """
             set -e
             cp /etc/passwd /etc/group "$1/etc"
             cp "$2" "$1/bin/cron"
@@ -49,8 +48,7 @@ class CrontabsTest {
             exec /usr/local/bin/cron -f
             """;
 
-    private static final String STUB =
-            """
+    private static final String STUB = """
             #!/bin/sh
             printf '%s\\n' "${CLUSTERCRON_STORE-}" "${CLUSTERCRON_PING_URL-}" "$@" >FOLDER/$$.tmp && mv FOLDER/$$.tmp FOLDER/calls/$$
             """;

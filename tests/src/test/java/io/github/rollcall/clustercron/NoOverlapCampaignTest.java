@@ -38,8 +38,7 @@ class NoOverlapCampaignTest extends JobScene {
     private static final List<String> CLOCKS = List.of("-15s", "-6s", "+0s", "+9s", "+15s");
 
     /** It ignores TERM and runs until its round ends. After a kill the round does not end, so only KILL stops it. */
-    private static final String JOB =
-            """
+    private static final String JOB = """
             exec 9>lock; flock -n 9 || echo ROUND >>overlaps
             trap '' TERM; echo $PPID >>ran-ROUND
             while [ ! -e end-ROUND ] && [ -e lock ]; do sleep 0.2; done
@@ -78,9 +77,10 @@ class NoOverlapCampaignTest extends JobScene {
                 .map(fault -> fault == Fault.KILL_THE_RUNNING_NODE ? "lost" : "ok")
                 .toList());
         Collections.reverse(expected);
-        await().atMost(LONG).untilAsserted(() -> assertThat(history("import"))
-                .extracting(run -> run.get("state").getAsString())
-                .isEqualTo(expected.subList(0, Math.min(expected.size(), JobStatus.KEPT_RUNS))));
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(history("import"))
+                        .extracting(run -> run.get("state").getAsString())
+                        .isEqualTo(expected.subList(0, Math.min(expected.size(), JobStatus.KEPT_RUNS))));
         System.out.printf("--no-overlap, 5 nodes: faults %s; exits %s; seed %d%n", faults, exits, seed);
     }
 

@@ -110,15 +110,11 @@ class ProtectedJobTest {
 
     @Test
     void aResponseWithoutTheProtectionChangesNothing() {
-        aws.answer(
-                "DescribeAutoScalingInstances",
-                AwsProxy.ALWAYS,
-                """
+        aws.answer("DescribeAutoScalingInstances", AwsProxy.ALWAYS, """
                 <DescribeAutoScalingInstancesResponse><DescribeAutoScalingInstancesResult><AutoScalingInstances><member>
                 <InstanceId>%s</InstanceId><AutoScalingGroupName>%s</AutoScalingGroupName><LifecycleState>InService</LifecycleState>
                 </member></AutoScalingInstances></DescribeAutoScalingInstancesResult></DescribeAutoScalingInstancesResponse>
-                """
-                        .formatted(group.master(), group.name()));
+                """.formatted(group.master(), group.name()));
 
         assertThat(runJob(on(group.master()), 3).err()).contains("an instance without its protection");
         assertThat(aws.calls(SET)).isZero();

@@ -225,8 +225,9 @@ class SlotClaimTest {
         SlotClaim ours = claim(proxy.url(), brief);
         proxy.holdAllAnswers("kv/txn");
 
-        assertThatThrownBy(ours::claim).isInstanceOfSatisfying(RollcallException.class, f -> assertThat(f.exit())
-                .isEqualTo(ExitCode.UNAVAILABLE));
+        assertThatThrownBy(ours::claim)
+                .isInstanceOfSatisfying(
+                        RollcallException.class, f -> assertThat(f.exit()).isEqualTo(ExitCode.UNAVAILABLE));
 
         assertThat(claim(etcd.url(), brief).claim())
                 .as("it may have started, as far as anybody can tell")

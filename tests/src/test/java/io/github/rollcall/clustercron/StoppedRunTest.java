@@ -16,8 +16,7 @@ class StoppedRunTest extends JobScene {
     private static final String LOCK = "/clustercron/.jobs/import/lock";
 
     /** After TERM it finishes only on request. It also ends when the folder is deleted. */
-    private static final String SLOW_TO_FINISH =
-            """
+    private static final String SLOW_TO_FINISH = """
             trap 'touch term' TERM
             echo $$ >pid
             while [ -e work ] && [ ! -e finish ]; do sleep 0.1; done

@@ -82,10 +82,7 @@ class TurnRulesTest {
     }
 
     @ParameterizedTest(name = "{0} {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             -+       | ''                                                | 0
             ++       | ''                                                | 9
             --       | ''                                                | 9
@@ -112,10 +109,7 @@ class TurnRulesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ++          | 0
             ++ -+       | 0
             ++ +-       | 9
@@ -213,10 +207,7 @@ class TurnRulesTest {
     }
 
     @ParameterizedTest(name = "{0} {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             69 69 69 -+ | --grace PT1M                 | 0  | 0   | 60
             69 69 +-    | --grace PT1M                 | 9  | 0   | 60
             69          | --grace PT1M                 | 69 | 50  | 60

@@ -39,8 +39,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  */
 class ReleaseRecorder {
     /** Leaves out a member that is held, a member that a job took out, and the second member of an interrupted loop. */
-    private static final String RECORDS_WITH_FIELDS =
-            """
+    private static final String RECORDS_WITH_FIELDS = """
             var timeout = Duration.ofMinutes(2);
             rc.takeOut("10.0.0.1");
             try (var master = Rollcall.open("--instance-id=i-1", "--endpoints=%s")) {

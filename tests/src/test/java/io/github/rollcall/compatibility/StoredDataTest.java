@@ -49,9 +49,10 @@ class StoredDataTest {
             keys(format, "/lbManager/")
                     .keySet()
                     .forEach(key -> etcd.transaction().delete(key).commit());
-            fleet.etcd.all(STATE).keySet().forEach(key -> etcd.transaction()
-                    .delete(key)
-                    .commit());
+            fleet.etcd
+                    .all(STATE)
+                    .keySet()
+                    .forEach(key -> etcd.transaction().delete(key).commit());
         }
         keys(format, STATE + "managed/").forEach(fleet.etcd::put);
 

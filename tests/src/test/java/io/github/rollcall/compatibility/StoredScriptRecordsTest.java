@@ -23,8 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Opens the files in which a script recorded the members that it took out. */
 class StoredScriptRecordsTest {
     /** The script whose records are the sample. Its block fails, so both members stay out. */
-    static final String SCRIPT =
-            """
+    static final String SCRIPT = """
             rc.takeOut(List.of(Registration.of("tg/api", "10.0.0.2")), Duration.ofMinutes(2));
             rc.whileOut("10.0.0.1", () -> rc.run("false"));
             """;

@@ -38,8 +38,9 @@ final class CoreDns implements AutoCloseable {
                 .redirectOutput(folder.resolve("coredns.log").toFile())
                 .start();
         try {
-            await("CoreDNS").ignoreExceptions().until(() -> resolve("nothing." + domain, "A")
-                    .isEmpty());
+            await("CoreDNS")
+                    .ignoreExceptions()
+                    .until(() -> resolve("nothing." + domain, "A").isEmpty());
         } catch (RuntimeException e) {
             close();
             throw e;

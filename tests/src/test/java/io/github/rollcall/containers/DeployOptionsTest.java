@@ -16,10 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DeployOptionsTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             deploy                                        | SERVICE
             deploy a=b                                    | SERVICE
             deploy api --replicas 0                       | --replicas

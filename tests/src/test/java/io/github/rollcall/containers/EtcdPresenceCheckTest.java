@@ -202,8 +202,10 @@ class EtcdPresenceCheckTest extends EtcdPresenceScene {
                 .verify(check("--announce", "--termination-hook", "drain", "--aws-timeout", "20s")
                         .aws(iam.url()));
 
-        assertThat(requests).filteredOn(IamRequest::isWrite).hasSize(2).noneMatch(request -> request.body()
-                .contains("i-1"));
+        assertThat(requests)
+                .filteredOn(IamRequest::isWrite)
+                .hasSize(2)
+                .noneMatch(request -> request.body().contains("i-1"));
     }
 
     @Test

@@ -246,8 +246,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
     @Test
     @Tag("compose-faults")
     void aServiceWithASecretAndADependencyIsCheckedAndDeployed() throws IOException {
-        String file =
-                """
+        String file = """
                 services:
                   api: {labels: !reset {}, secrets: [token], configs: [site], depends_on: [db], image: '%s'}
                   db: {image: 'nginx:stable-alpine'}
@@ -264,8 +263,9 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
 
         assertThat(report.exit()).as("%s", report).isZero();
         assertThat(withoutImage.exit()).isEqualTo(78);
-        assertThat(withoutImage.checks()).as("%s", withoutImage).allMatch(row -> row.result()
-                .equals("not checked"));
+        assertThat(withoutImage.checks())
+                .as("%s", withoutImage)
+                .allMatch(row -> row.result().equals("not checked"));
         assertThat(containers()).containsExactly("shop-api-1");
         assertThat(daemon.docker("volume", "ls", "--quiet")).isEqualTo(volumes);
 
@@ -283,8 +283,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
 
     @Test
     void containersThatDependOnAReplicaAreRefusedUntilTheRemedyIsFollowed() throws IOException {
-        String file =
-                """
+        String file = """
                 services:
                   api: {labels: !reset {}, networks: {default: {aliases: [%s]}}}
                   front: {image: 'nginx:stable-alpine', %s}
@@ -310,8 +309,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
     @Test
     @Tag(Tier.LONG)
     void theManualsStepsStartAndReplaceOnlyTheirOwnContainers() throws IOException {
-        String file =
-                """
+        String file = """
                 services:
                   api: {labels: !reset {}, environment: {RELEASE: %1$s}, depends_on: [db]}
                   db: {image: 'nginx:stable-alpine', environment: {RELEASE: %1$s}}
@@ -340,9 +338,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
     void aForgottenProjectFolderIsRefused() throws IOException {
         Path site = Files.createDirectories(folder.resolve("site/deploy")).getParent();
         Files.writeString(Files.createDirectory(site.resolve("uploads")).resolve("photo"), "kept");
-        Files.writeString(
-                site.resolve("deploy/compose.yaml"),
-                """
+        Files.writeString(site.resolve("deploy/compose.yaml"), """
                 services:
                   api: {image: 'nginx:stable-alpine', scale: 1, volumes: ['./uploads:/uploads'], healthcheck: {test: exit 0, interval: 1s}}
                 """);
@@ -362,13 +358,11 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
     void aChangedLinkToTheProjectFolderIsRefused() throws IOException {
         for (String release : List.of("r1", "r2")) {
             Files.writeString(
-                    Files.createDirectory(folder.resolve(release)).resolve("compose.yaml"),
-                    """
+                    Files.createDirectory(folder.resolve(release)).resolve("compose.yaml"), """
                     services:
                       api: {image: 'nginx:stable-alpine', scale: 1, volumes: ['./uploads:/uploads'], healthcheck: {test: exit 0, interval: 1s},
                             environment: {RELEASE: %s}}
-                    """
-                            .formatted(release));
+                    """.formatted(release));
         }
         Path uploads = Files.createDirectory(folder.resolve("r1/uploads"));
         Files.writeString(uploads.resolve("photo"), "kept");
@@ -441,14 +435,12 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         up(FAST);
         Path calls = folder.resolve("calls");
         Programs.write(
-                Path.of(shop.variables().get("DOCKER_CONFIG"), "cli-plugins/docker-model"),
-                """
+                Path.of(shop.variables().get("DOCKER_CONFIG"), "cli-plugins/docker-model"), """
                 #!/bin/sh
                 [ "$1" != docker-cli-plugin-metadata ] || exec echo '{"SchemaVersion": "0.1.0", "Vendor": "test", "Version": "v1.0.0"}'
                 echo "$@" >>'%s'
                 case $1 in ls) echo '[]' ;; status) echo '{}' ;; esac
-                """
-                        .formatted(calls));
+                """.formatted(calls));
         String models = "models: {chat: {model: ai/example}}\n";
         String service = "services: {api: {models: [chat], environment: {PRICE: '$$5 $${'}}}\n";
 
@@ -470,8 +462,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
     @Test
     @Tag(Tier.LONG)
     void aFixedAddressIsRefusedOnlyIfTwoReplicasWouldHaveIt() throws IOException {
-        String file =
-                """
+        String file = """
                 services: {api: {%s}}
                 networks: {default: {ipam: {config: [{subnet: 172.30.0.0/24}]}}}
                 """;
@@ -521,13 +512,11 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
     @Tag("compose-faults")
     void aCheckCausesNoEventInDocker() throws IOException {
         up(FAST);
-        shop.overrideFile(
-                """
+        shop.overrideFile("""
                 services: {api: {scale: 2, networks: [default, added], volumes: [/data, 'added:/added', '%s:/bound']}}
                 networks: {added: {}}
                 volumes: {added: {}}
-                """
-                        .formatted(folder.resolve("missing")));
+                """.formatted(folder.resolve("missing")));
         // Two events mark the ends of the period, which shows that Docker has reported all of it.
         String start = Instant.now().toString();
         daemon.docker("volume", "create", "start");
@@ -560,8 +549,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
     void oldReplicasGetTheirStopSignalsTogether() throws IOException {
         Path out = Files.createDirectory(folder.resolve("out"));
         // Each replica exits by itself only after both have received the signal.
-        shop.overrideFile(
-                """
+        shop.overrideFile("""
                 services:
                   api:
                     labels: !reset {}
@@ -578,8 +566,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
                           touch /out/$$HOSTNAME.done; exit
                         }
                         trap stop TERM; httpd -f & wait
-                """
-                        .formatted(out));
+                """.formatted(out));
         shop.compose("up", "--detach");
 
         exits(0, deploying("--no-target", "--linger=0s"));
@@ -628,8 +615,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
     @Test
     void aServiceBehindAProxyGetsAWarningAndItsWholeGracePeriod() throws IOException {
         Path volume = Files.createDirectory(folder.resolve("volume"));
-        shop.overrideFile(
-                """
+        shop.overrideFile("""
                 services:
                   api:
                     labels: !reset {}
@@ -640,8 +626,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
                   worker: {image: 'nginx:stable-alpine', depends_on: {api: {condition: service_started, restart: true}}}
                   idle: {image: 'nginx:stable-alpine', profiles: [off], depends_on: {api: {condition: service_started, restart: true}}}
                   proxy: {image: 'nginx:stable-alpine', depends_on: [api], labels: {rollcall.announce: alb/us-east-1/api/multiple}}
-                """
-                        .formatted(volume));
+                """.formatted(volume));
         shop.compose("up", "--detach");
 
         assertThat(exits(0, deploying("--no-target")))

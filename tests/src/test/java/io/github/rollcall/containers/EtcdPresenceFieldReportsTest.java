@@ -56,8 +56,7 @@ class EtcdPresenceFieldReportsTest extends EtcdPresenceScene {
                 [{"Id":"c0","Names":["/%s"],"State":"running","Status":"Up 1 minute","Created":"","Mounts":7,"Labels":null,
                   "Ports":[{"IP":"","PrivatePort":80,"PublicPort":%d,"Type":"tcp"}],
                   "NetworkSettings":{"Networks":{"bridge":{"IPAddress":"","Gateway":"","Links":{}}}}}]
-                """
-                .formatted(web, port);
+                """.formatted(web, port);
     }
 
     @Test

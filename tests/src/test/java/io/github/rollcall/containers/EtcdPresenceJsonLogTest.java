@@ -27,9 +27,10 @@ class EtcdPresenceJsonLogTest extends EtcdPresenceScene {
                 .map(line -> JsonParser.parseString(line).getAsJsonObject())
                 .toList();
 
-        assertThat(lines).hasSizeGreaterThan(3).allSatisfy(line -> assertThat(
-                        line.get("time").getAsString())
-                .matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z"));
+        assertThat(lines)
+                .hasSizeGreaterThan(3)
+                .allSatisfy(line -> assertThat(line.get("time").getAsString())
+                        .matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z"));
     }
 
     @Test

@@ -46,12 +46,10 @@ class EtcdPresenceStatusTest extends EtcdPresenceScene {
         show("i-1", port, "unhealthy", "Target.Timeout");
 
         assertThat(JsonParser.parseString(status("--json").out()))
-                .isEqualTo(JsonParser.parseString(
-                        """
+                .isEqualTo(JsonParser.parseString("""
                         [{container: '%s', loadBalancer: '', member: '', health: 'not announced', description: 'no running container has this name'},
                          {container: '%s', loadBalancer: '%s', member: 'i-1:%s', health: 'out of service', description: 'Target.Timeout'}]
-                        """
-                                .formatted(db, web, group, port)));
+                        """.formatted(db, web, group, port)));
         assertThat(aws.calls(AwsProxy.ANY)).isEqualTo(2);
 
         aws.heal();
@@ -87,10 +85,14 @@ class EtcdPresenceStatusTest extends EtcdPresenceScene {
     void aRecordInRoute53IsOnlyListed() {
         String zone = Moto.shared().zone(own + ".example.com");
         String name = "api." + own + ".example.com";
-        Moto.shared().route53.changeResourceRecordSets(request -> request.hostedZoneId(zone)
-                .changeBatch(batch -> batch.changes(change -> change.action("CREATE")
-                        .resourceRecordSet(set ->
-                                set.name(name).type("A").ttl(10L).resourceRecords(one -> one.value("10.0.1.7"))))));
+        Moto.shared()
+                .route53
+                .changeResourceRecordSets(request -> request.hostedZoneId(zone)
+                        .changeBatch(batch -> batch.changes(change -> change.action("CREATE")
+                                .resourceRecordSet(set -> set.name(name)
+                                        .type("A")
+                                        .ttl(10L)
+                                        .resourceRecords(one -> one.value("10.0.1.7"))))));
         container(web, "-p", "80", "--label", "rollcall.announce=route53/us-east-1/" + zone + "/" + name + "/multiple");
 
         assertResult(status(), 0, "10.0.1.7 listed");

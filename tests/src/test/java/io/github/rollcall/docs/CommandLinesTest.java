@@ -55,8 +55,9 @@ class CommandLinesTest {
         List<String> skipped = page.listed("skip");
 
         assertThat(page.listed("run")).as("listed for %s", page).isSubsetOf(blocks);
-        assertThat(skipped).as("listed for %s", page).allMatch(start -> blocks.stream()
-                .anyMatch(block -> block.startsWith(start)));
+        assertThat(skipped)
+                .as("listed for %s", page)
+                .allMatch(start -> blocks.stream().anyMatch(block -> block.startsWith(start)));
         blocks.removeAll(page.listed("run"));
         blocks.removeIf(block -> skipped.stream().anyMatch(block::startsWith));
         assertThat(blocks)

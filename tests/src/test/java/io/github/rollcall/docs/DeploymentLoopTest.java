@@ -16,8 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("elb-presence")
 class DeploymentLoopTest {
     /** Prints the number of healthy targets for the next host, or fails. */
-    private static final String AWS =
-            """
+    private static final String AWS = """
             #!/bin/sh
             [ "$2" = describe-target-health ] || exec echo arn:web
             echo >> reads
@@ -27,8 +26,7 @@ class DeploymentLoopTest {
     private static final String SSH = "#!/bin/sh\nHOST=$1 exec bash -c \"$2\"\n";
 
     /** Prints the host and the step instead of running a command. */
-    private static final String SUDO =
-            """
+    private static final String SUDO = """
             #!/bin/sh
             case $* in
               'systemctl disable --now elb-presence@nginx') step=out ;;
@@ -44,9 +42,7 @@ class DeploymentLoopTest {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # healthy, failing step, output
             2 2,     none,      a:out a:copy a:restart a:in b:out b:copy b:restart b:in
             2 2,     a:out,     a:out stopped: check a

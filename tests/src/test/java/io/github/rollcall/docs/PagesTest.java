@@ -67,9 +67,10 @@ class PagesTest {
                     .results()
                     .forEach(found -> targets.add(found.group()));
         }
-        assertThat(targets).isNotEmpty().allSatisfy(target -> assertThat(exists(readme, target))
-                .as(target)
-                .isTrue());
+        assertThat(targets)
+                .isNotEmpty()
+                .allSatisfy(
+                        target -> assertThat(exists(readme, target)).as(target).isTrue());
     }
 
     @Test

@@ -22,8 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class PastedIntoZshTest {
     /** Stands in for every program that uses the network. It records its arguments, and prints a plausible response. */
-    private static final String RECORDER =
-            """
+    private static final String RECORDER = """
             #!/bin/sh
             echo "${0##*/}$(printf ' <%s>' "$@")" >> calls
             case $* in

@@ -49,9 +49,10 @@ class ServerVersionsTest {
 
         assertThat(claimed).containsOnlyKeys(seen.keySet());
         // Newer ones come to the archive, and are no failure.
-        assertThat(claimed).allSatisfy((server, version) -> assertThat(number(version))
-                .as("%s %s in the table, %s seen", server, version, seen.get(server))
-                .isLessThanOrEqualTo(number(seen.get(server))));
+        assertThat(claimed)
+                .allSatisfy((server, version) -> assertThat(number(version))
+                        .as("%s %s in the table, %s seen", server, version, seen.get(server))
+                        .isLessThanOrEqualTo(number(seen.get(server))));
     }
 
     private static Map<String, String> seen() {

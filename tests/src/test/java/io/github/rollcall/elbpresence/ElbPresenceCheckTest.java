@@ -124,8 +124,9 @@ class ElbPresenceCheckTest {
                 .args("--leave-on", "spot", "--launch-hook", "ready", "--", "touch", touched.toString())
                 .run());
 
-        assertThat(report.checks()).hasSizeGreaterThan(24).allMatch(row -> row.result()
-                .equals("ok"));
+        assertThat(report.checks())
+                .hasSizeGreaterThan(24)
+                .allMatch(row -> row.result().equals("ok"));
         assertThat(touched).doesNotExist();
     }
 
@@ -320,15 +321,13 @@ class ElbPresenceCheckTest {
     @CsvSource({"EC2, ok", "ELB, warning", "'EBS,ELB', warning"})
     void anAttachedTargetIsAWarningOnlyWithElbHealthChecks(String healthChecks, String result) {
         aws.targetGroup("loose");
-        String group =
-                """
+        String group = """
                 <DescribeAutoScalingGroupsResponse><DescribeAutoScalingGroupsResult><AutoScalingGroups><member>
                 <AutoScalingGroupName>fleet</AutoScalingGroupName><HealthCheckType>%s</HealthCheckType>
                 <LoadBalancerNames><member>web</member></LoadBalancerNames>
                 <TargetGroupARNs><member>%s</member></TargetGroupARNs>
                 </member></AutoScalingGroups></DescribeAutoScalingGroupsResult></DescribeAutoScalingGroupsResponse>
-                """
-                        .formatted(healthChecks, api.arn());
+                """.formatted(healthChecks, api.arn());
         iam.answer("autoscaling:DescribeAutoScalingGroups", request -> new Response(200, group));
 
         CheckReport report = CheckReport.of(

@@ -159,17 +159,15 @@ final class HookCampaign {
                 changedAt = now;
                 notDueAt = now;
             }
-            boolean isWaitingForNothing =
-                    switch (state) {
-                        case "Terminating:Wait" -> is(State.ABSENT::equals);
-                        case "Pending:Wait" -> is(State.HEALTHY::equals);
-                        default -> false;
-                    };
-            boolean isMisplaced =
-                    switch (state) {
-                        case "Standby", "Terminating", "Terminating:Wait" -> !is(each -> !each.isRegistered());
-                        default -> !is(State::isRegistered);
-                    };
+            boolean isWaitingForNothing = switch (state) {
+                case "Terminating:Wait" -> is(State.ABSENT::equals);
+                case "Pending:Wait" -> is(State.HEALTHY::equals);
+                default -> false;
+            };
+            boolean isMisplaced = switch (state) {
+                case "Standby", "Terminating", "Terminating:Wait" -> !is(each -> !each.isRegistered());
+                default -> !is(State::isRegistered);
+            };
             if (!isWaitingForNothing && !isMisplaced) {
                 notDueAt = now;
             }

@@ -250,8 +250,7 @@ class RemoteHookTest {
                     <networkInterfaceSet>%s</networkInterfaceSet>
                   </item></instancesSet></item></reservationSet>
                 </DescribeInstancesResponse>
-                """
-                .formatted(state, cards);
+                """.formatted(state, cards);
     }
 
     private static String card(String vpc, String address) {

@@ -180,8 +180,9 @@ class TurnCampaignTest {
 
     @Test
     void theCampaignFailsIfPausesReplaceTheSlots() {
-        assertThat(LongStream.range(0, 100)).anyMatch(seed -> restartAll(seed, 2, Targets.INSTANCES, Protocol.PAUSES)
-                .contains("no host serves"));
+        assertThat(LongStream.range(0, 100))
+                .anyMatch(seed ->
+                        restartAll(seed, 2, Targets.INSTANCES, Protocol.PAUSES).contains("no host serves"));
     }
 
     @Test

@@ -54,10 +54,12 @@ class WebGroupRecipeTest extends InstanceScene {
         Map<?, ?> parsed = new HCLParser().parse(terraform, true);
 
         assertThat(Set.copyOf(all("var\\.(\\w+)", terraform))).isEqualTo(((Map<?, ?>) parsed.get("variable")).keySet());
-        assertThat(all("\\b(aws_\\w+\\.\\w+)", terraform)).isNotEmpty().allSatisfy(name -> assertThat(terraform)
-                .contains("\"" + name.replace(".", "\" \"") + "\" {"));
-        assertThat(all("\\$\\{(\\w+)}", policy)).hasSize(2).allSatisfy(name -> assertThat(terraform)
-                .containsPattern("\n +" + name + " += "));
+        assertThat(all("\\b(aws_\\w+\\.\\w+)", terraform))
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(terraform).contains("\"" + name.replace(".", "\" \"") + "\" {"));
+        assertThat(all("\\$\\{(\\w+)}", policy))
+                .hasSize(2)
+                .allSatisfy(name -> assertThat(terraform).containsPattern("\n +" + name + " += "));
         assertThat(userData).contains(all("file\\(var.user_data\\), \"([^\"]+)\"", terraform));
         assertThat(Integer.valueOf(
                         all("deregistration_delay = (\\d+)", terraform).get(0)))

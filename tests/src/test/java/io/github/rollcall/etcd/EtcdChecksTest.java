@@ -58,8 +58,7 @@ class EtcdChecksTest extends EtcdScene {
 
     @Test
     void anExpiredServerCertificateIsReportedInItsOwnRow(@TempDir Path folder) throws IOException {
-        String script =
-                """
+        String script = """
                 cd "$0"
                 new='-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
                 openssl req -x509 $new -subj /CN=ca -days 90 -keyout ca.key -out ca.pem
@@ -130,8 +129,9 @@ class EtcdChecksTest extends EtcdScene {
         CheckReport limited = CheckReport.of(
                 check(server.url()).env("ETCDCTL_USER", "tool:secret").run());
         assertThat(limited.exit()).isEqualTo(77);
-        assertThat(limited.with("failed")).singleElement().satisfies(row -> assertThat(row.remedy())
-                .endsWith("docs/security.md#rights-in-etcd"));
+        assertThat(limited.with("failed"))
+                .singleElement()
+                .satisfies(row -> assertThat(row.remedy()).endsWith("docs/security.md#rights-in-etcd"));
         assertThat(limited.with("failed").get(0).check()).isEqualTo("etcd write /b/");
 
         CheckReport wrong = CheckReport.of(

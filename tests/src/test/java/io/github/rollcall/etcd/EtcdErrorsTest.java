@@ -30,10 +30,7 @@ class EtcdErrorsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             not an SSL/TLS record | the TLS handshake failed | use https:// if etcd uses TLS on this endpoint, and http:// otherwise
             unable to find valid certification path | its certificate is not signed by a trusted CA | specify --cacert
             """)

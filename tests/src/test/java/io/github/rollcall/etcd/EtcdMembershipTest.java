@@ -9,8 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What etcd 3.4.23 itself answered and wrote, read back. */
 class EtcdMembershipTest {
-    private static final String FIRST_LIST =
-            """
+    private static final String FIRST_LIST = """
             [{"id":1071220052590089545,"peerURLs":["http://127.88.1.6:2380"],"name":"c"},
              {"id":2927498564491941778,"peerURLs":["http://127.88.1.4:2380"],"name":"a"},
              {"id":9457122546023421491,"peerURLs":["http://127.88.1.5:2380"],"name":"b"}]
@@ -26,10 +25,7 @@ class EtcdMembershipTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # A member has started.
             "name":"a"          | "name":"a","clientURLs":["http://127.88.1.4:2379"]
             # One was added later.

@@ -36,10 +36,7 @@ class EtcdRefusalTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # status            | text                                       | refusal           | login without, with a token
             INVALID_ARGUMENT    | etcdserver: user name is empty             | NO_USER           | true  | false
             UNKNOWN             | auth: user name is empty                   | NO_USER           | true  | false
@@ -75,10 +72,7 @@ class EtcdRefusalTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             DEADLINE_EXCEEDED   | deadline exceeded after 30s
             UNAVAILABLE         | etcdserver: request timed out
             UNAVAILABLE         | etcdserver: no leader

@@ -48,8 +48,9 @@ class LeasedKeysTest extends EtcdScene {
     }
 
     private void awaitKeys(Map<String, String> keys) {
-        await().pollInterval(Duration.ofMillis(20)).ignoreExceptions().untilAsserted(() -> assertThat(etcd.all("/p/"))
-                .isEqualTo(new TreeMap<>(keys)));
+        await().pollInterval(Duration.ofMillis(20))
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(etcd.all("/p/")).isEqualTo(new TreeMap<>(keys)));
     }
 
     private static void awaitOrder(LeasedKeys lease) {

@@ -16,11 +16,17 @@ class RefusedWatchTest extends PrefixWatcherScene {
         EtcdConnection watching = authenticated(proxy.url().toString(), "secret");
         assertThat(watching.get(A)).isEmpty();
         // Setting a password invalidates the user's tokens. This happens between the first read and the watch.
-        proxy.meanwhile("kv/range", () -> ToolRunner.command(Servers.program("etcd-client", "etcdctl"))
-                .args("--endpoints=" + etcd.url(), "--user=root:secret", "--dial-timeout=30s", "--command-timeout=30s")
-                .args("user", "passwd", "root", "--interactive=false")
-                .start(ToolRunner.root(), "secret\n")
-                .exit());
+        proxy.meanwhile(
+                "kv/range",
+                () -> ToolRunner.command(Servers.program("etcd-client", "etcdctl"))
+                        .args(
+                                "--endpoints=" + etcd.url(),
+                                "--user=root:secret",
+                                "--dial-timeout=30s",
+                                "--command-timeout=30s")
+                        .args("user", "passwd", "root", "--interactive=false")
+                        .start(ToolRunner.root(), "secret\n")
+                        .exit());
         run(new PrefixWatcher(watching, P, LONG, told::changed, told::reset));
 
         await().until(() -> proxy.done("watch") >= 2);

@@ -134,8 +134,9 @@ class EtcdSettingsTest {
             assertThat(added.exit()).as("%s", added).isZero();
             learner.startEtcd(Way.ENVIRONMENT_FILE);
             // A learner refuses this request, so it goes to the founder.
-            await().ignoreExceptions().until(() -> founder.etcd().cluster().members().members().stream()
-                    .allMatch(EtcdMember::hasStarted));
+            await().ignoreExceptions()
+                    .until(() -> founder.etcd().cluster().members().members().stream()
+                            .allMatch(EtcdMember::hasStarted));
             Node next = lab.scale(3).get(0);
 
             Run blocked = next.tool("--learner", "--wait", "0s").run();

@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("servers")
 class InstalledDockerTest {
     /** Runs its arguments, and then prints each difference in the files and the bridge of the installed Docker. */
-    private static final String HOST =
-            """
+    private static final String HOST = """
             PATH=$PATH:/usr/sbin:/sbin
             mkdir -p /etc/docker
             mount -t tmpfs none /etc/docker

@@ -74,16 +74,13 @@ class ServersScriptTest {
     }
 
     private void installPython(String name, String version) throws IOException {
-        Programs.write(
-                bin.resolve(name),
-                """
+        Programs.write(bin.resolve(name), """
                 #!/bin/sh
                 case $* in
                   --version) echo Python %s ;;
                   '-m venv '*) mkdir -p "$3/bin" && ln -s "$0" "$3/bin/python3" ;;
                 esac
-                """
-                        .formatted(version));
+                """.formatted(version));
     }
 
     private void install(String... programs) throws IOException {

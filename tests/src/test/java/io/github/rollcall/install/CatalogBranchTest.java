@@ -52,8 +52,7 @@ class CatalogBranchTest extends GitScene {
     private ToolRunner plainJbang(String url) throws IOException {
         Path home = folder.resolve("home");
         Path repository = Servers.linkRepositoryWithout("io/github/rollcall", home.resolve("repository"));
-        String script =
-                """
+        String script = """
                 out=$("$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 "-Duser.home=$HOME" -cp "$0/*" dev.jbang.Main "$@")
                 code=$?
                 [ $code != 255 ] || eval "exec $out"
@@ -70,9 +69,7 @@ class CatalogBranchTest extends GitScene {
     }
 
     private void serveBranches() {
-        sh(
-                remote,
-                """
+        sh(remote, """
                 for branch in main catalog; do
                   mkdir -p ../www/$branch
                   git archive $branch | tar -x -C ../www/$branch

@@ -92,9 +92,7 @@ class DebianPackageTest {
     @Test
     void theContactComesFromAnOptionOrElseFromTheCheckout() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "this is no Debian");
-        GitScene.sh(
-                folder,
-                """
+        GitScene.sh(folder, """
                 git init -q
                 git config user.name Test
                 git config user.email test@example.com
@@ -143,9 +141,7 @@ class DebianPackageTest {
     })
     void aRemovalReportsOnlyTheUnitsThatWereRunning(String tool, String unit, String effect) throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "this is no Debian");
-        Programs.write(
-                folder.resolve("systemctl"),
-                """
+        Programs.write(folder.resolve("systemctl"), """
                 #!/bin/sh
                 for pattern; do :; done
                 case $RUNNING in $pattern) ;; *) exit 0 ;; esac
@@ -184,10 +180,7 @@ class DebianPackageTest {
                 .flatMap(tool -> SystemdUnits.of(tool).stream())
                 .map(unit -> unit.replace("@", "@nginx"))
                 .toList();
-        List<String> line = new ArrayList<>(List.of(
-                "perl",
-                "-we",
-                """
+        List<String> line = new ArrayList<>(List.of("perl", "-we", """
                 use strict;
                 our %nrconf = (override_rc => { qr(^dbus) => 0 });
                 eval do { local(@ARGV, $/) = shift; <> };
@@ -195,9 +188,7 @@ class DebianPackageTest {
                 for my $unit (@ARGV) {
                   print "$unit\\n" if grep { $unit =~ /$_/ } keys %{$nrconf{override_rc}};
                 }
-                """,
-                unpacked + file,
-                "nginx.service"));
+                """, unpacked + file, "nginx.service"));
         line.addAll(units);
         assertThat(run(line.toArray(String[]::new)).lines()).hasSize(8).isEqualTo(units);
     }

@@ -36,9 +36,7 @@ class DebugFilesTest {
     void aLinkedRuntimeHasTheLibrariesOfAModuleButNotTheirDebugFiles() throws IOException {
         Files.writeString(folder.resolve("module-info.java"), "module sample {}");
 
-        GitScene.sh(
-                folder,
-                """
+        GitScene.sh(folder, """
                 PATH=%s/bin:$PATH
                 mkdir libs
                 touch libs/libsample.so libs/libsample.debuginfo libs/libsample.diz
@@ -46,8 +44,7 @@ class DebugFilesTest {
                 jmod create --class-path classes --libs libs sample.jmod
                 set -f
                 jlink -J-XX:TieredStopAtLevel=1 %s --module-path sample.jmod --add-modules sample --output runtime
-                """
-                        .formatted(ToolRunner.NEWEST_JDK, Bundle.WITHOUT_DEBUG_FILES));
+                """.formatted(ToolRunner.NEWEST_JDK, Bundle.WITHOUT_DEBUG_FILES));
 
         assertThat(folder.resolve("runtime/lib").toFile().list())
                 .filteredOn(name -> name.startsWith("libsample"))

@@ -48,8 +48,7 @@ public final class GitHubStandIn implements AutoCloseable {
      * Keeps each release in a folder. With the file {@code immutable}, a published release accepts no files. With the file
      * {@code unlisted}, listing the releases fails. As on GitHub, a stable release becomes the latest unless the request says no.
      */
-    private static final String GH =
-            """
+    private static final String GH = """
             #!/bin/sh -e
             [ "$1" = release ] || exit 0
             verb=$2 tag=$3 releases=${0%/*}/../releases
@@ -80,14 +79,11 @@ public final class GitHubStandIn implements AutoCloseable {
     public GitHubStandIn(Path folder) throws IOException {
         this.folder = folder;
         installGh(folder);
-        GitScene.sh(
-                folder,
-                """
+        GitScene.sh(folder, """
                 git init -q --bare -b main repository.git
                 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=stand-in \\
                   -addext subjectAltName=DNS:%s -keyout key.pem -out cert.pem
-                """
-                        .formatted(String.join(",DNS:", HOSTS)));
+                """.formatted(String.join(",DNS:", HOSTS)));
         server = HttpsServer.create(Ports.loopback(), 0);
         server.setHttpsConfigurator(
                 new HttpsConfigurator(PemFiles.sslContext(certificate(), certificate(), folder.resolve("key.pem"))));

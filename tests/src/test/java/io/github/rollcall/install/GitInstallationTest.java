@@ -46,9 +46,7 @@ class GitInstallationTest extends GitScene {
     /** Creates a repository with two commits, whose installers print their commit's name and their arguments. */
     private Path repositoryWithStubs() throws IOException {
         Path stubs = Files.createDirectory(folder.resolve("stubs"));
-        sh(
-                stubs,
-                """
+        sh(stubs, """
                 git init -q -b main
                 mkdir scripts
                 touch scripts/Install.java

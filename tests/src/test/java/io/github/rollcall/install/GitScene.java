@@ -35,9 +35,7 @@ abstract class GitScene {
     Path fork() throws IOException {
         Path fork = Files.createDirectory(folder.resolve("fork"));
         Library.copyCheckout(fork, "scripts");
-        sh(
-                fork,
-                """
+        sh(fork, """
                 git init -q -b main
                 git config user.name Test
                 git config user.email test@example.com

@@ -17,8 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs {@code ./jbang} with a stand-in for an installed JBang. JBang replaced its argument parser in 0.139. */
 class InstalledJbangTest {
     /** Prints the tool's arguments on stdout. Then a real JVM prints the properties that it received on stderr. */
-    private static final String STAND_IN =
-            """
+    private static final String STAND_IN = """
             #!/usr/bin/env bash
             echo "$1" >>"$0.calls"
             if [ "$1" = version ]; then

@@ -169,9 +169,7 @@ class InstallerScriptTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # unit,                 state,      tool,             its check,            exit code
             etcd-presence,          active,     etcd-presence,    echo report; exit 64, 64
             elb-presence@app,       activating, elb-presence,     echo report; exit 64, 64

@@ -39,8 +39,7 @@ class LauncherTest {
     }
 
     private void java(String version) throws IOException {
-        String java =
-                """
+        String java = """
                 #!/bin/sh
                 [ "$1" = -version ] || { echo started; exit; }
                 echo 'Picked up JAVA_TOOL_OPTIONS: -Xmx1g' >&2

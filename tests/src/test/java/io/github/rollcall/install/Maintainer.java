@@ -33,9 +33,7 @@ public final class Maintainer {
         // The copy's ./jbang then finds the library installed, because the sources are the same.
         ToolRunner.built();
         Library.copyCheckout(checkout, ".github", "CHANGELOG.md", "examples", "scripts");
-        GitScene.sh(
-                checkout,
-                """
+        GitScene.sh(checkout, """
                 git init -q -b main
                 git config user.name Test
                 git config user.email test@example.com
@@ -44,8 +42,7 @@ public final class Maintainer {
                 git commit -q -m sources
                 git push -q origin main
                 %s
-                """
-                        .formatted(github.repository(), ManualBlocks.block("docs/releasing.md", "git tag")));
+                """.formatted(github.repository(), ManualBlocks.block("docs/releasing.md", "git tag")));
         assertThat(GitScene.sh(github.repository(), "git tag"))
                 .as("the tag in docs/releasing.md")
                 .isEqualTo(TAG);
@@ -109,14 +106,11 @@ public final class Maintainer {
 
     /** Moves the default branch to a version that is not released. */
     public void startTheNextVersion() {
-        GitScene.sh(
-                checkout,
-                """
+        GitScene.sh(checkout, """
                 sed -i -E 's/(rollcall(-parent|-all)?:|<version>)%s/\\199.0.0/' pom.xml scripts/*.java
                 git commit -q -a -m next
                 git push -q origin main
-                """
-                        .formatted(ToolRunner.version()));
+                """.formatted(ToolRunner.version()));
     }
 
     private static void assertSucceeds(Run run) {

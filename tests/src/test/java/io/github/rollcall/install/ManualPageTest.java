@@ -28,8 +28,7 @@ class ManualPageTest {
     }
 
     private List<String> complete(String line) throws Exception {
-        String script =
-                """
+        String script = """
                 . "$0"
                 COMP_LINE=$1 COMP_WORDS=($1)
                 COMP_CWORD=$((${#COMP_WORDS[@]} - 1))

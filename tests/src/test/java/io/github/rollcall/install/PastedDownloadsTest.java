@@ -58,12 +58,11 @@ class PastedDownloadsTest {
 
     private void respond(HttpExchange exchange) throws IOException {
         String name = exchange.getRequestURI().getPath().replaceFirst(".*/", "");
-        String text =
-                switch (name) {
-                    case "SHA256SUMS" -> "0  " + BUNDLE + "\n0  install-1.0.sh\n";
-                    case "elb-presence.yaml" -> userData().replace("1.0", "2.0");
-                    default -> "{\necho installed\n}\n";
-                };
+        String text = switch (name) {
+            case "SHA256SUMS" -> "0  " + BUNDLE + "\n0  install-1.0.sh\n";
+            case "elb-presence.yaml" -> userData().replace("1.0", "2.0");
+            default -> "{\necho installed\n}\n";
+        };
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(200, body.length);
         exchange.getResponseBody().write(body, 0, interrupted.remove(name) ? body.length - 10 : body.length);
@@ -97,17 +96,14 @@ class PastedDownloadsTest {
         interrupted.add("jbang.sh");
         Programs.write(folder.resolve("bin/sleep"), "#!/bin/sh\n");
         // SIGALRM makes timeout act as if its time were over.
-        Programs.write(
-                folder.resolve("bin/jbang"),
-                """
+        Programs.write(folder.resolve("bin/jbang"), """
                 #!/bin/sh
                 [ "$1" != trust ] || exit 0
                 echo "$*" >>attempts
                 count=$(wc -l <attempts)
                 while [ $count = 1 ]; do /bin/sleep 0.1; kill -ALRM $PPID || exit 1; done
                 [ $count = %d ]
-                """
-                        .formatted(succeeding));
+                """.formatted(succeeding));
 
         Run run = paste(block("docs/publishing.md", "#cloud-config")
                 .replaceAll("(?m)^(packages:.*|runcmd:|  - export .*|  - )|/run/", "")

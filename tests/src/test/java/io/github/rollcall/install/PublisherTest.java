@@ -136,9 +136,11 @@ class PublisherTest {
                 .getAsJsonObject("aliases");
 
         assertThat(aliases.keySet()).contains("elb-presence", "install").doesNotContain("demo", "publish");
-        aliases.asMap().values().forEach(alias -> assertThat(
-                        alias.getAsJsonObject().get("repositories").toString())
-                .isEqualTo("[\"rollcall=" + URL + "/maven\",\"central\"]"));
+        aliases.asMap()
+                .values()
+                .forEach(alias -> assertThat(
+                                alias.getAsJsonObject().get("repositories").toString())
+                        .isEqualTo("[\"rollcall=" + URL + "/maven\",\"central\"]"));
     }
 
     @Test
@@ -301,8 +303,9 @@ class PublisherTest {
             Files.write(filler, new byte[0]);
             Files.delete(filler);
             Map<String, String> all = publish();
-            assertThat(all).containsKey("jbang-catalog.json").allSatisfy((file, content) -> assertThat(file)
-                    .doesNotEndWith(".new"));
+            assertThat(all)
+                    .containsKey("jbang-catalog.json")
+                    .allSatisfy((file, content) -> assertThat(file).doesNotEndWith(".new"));
         }
     }
 

@@ -81,8 +81,9 @@ class ReleaseFilesTest {
         Run run = Maintainer.step(ROOT, "publish", path).start(folder, "");
 
         assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(Folders.list(release)).hasSize(2).allSatisfy(file -> assertThat(file)
-                .hasContent(expected));
+        assertThat(Folders.list(release))
+                .hasSize(2)
+                .allSatisfy(file -> assertThat(file).hasContent(expected));
     }
 
     @Test

@@ -17,8 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Releases several versions in turn, and checks which one new instances would install. */
 class ReleaseOrderTest {
     /** Stands in for {@code ./jbang publish --git REMOTE}, and publishes one script and one jar. */
-    private static final String JBANG =
-            """
+    private static final String JBANG = """
             #!/bin/sh -e
             remote=$3 version=${GITHUB_REF_NAME#v}
             [ "$remote" != origin ] || remote=$(git remote get-url origin)
@@ -42,9 +41,7 @@ class ReleaseOrderTest {
     void createTheRepository() throws IOException {
         path = GitHubStandIn.installGh(folder);
         Programs.write(folder.resolve("jbang"), JBANG);
-        GitScene.sh(
-                folder,
-                """
+        GitScene.sh(folder, """
                 git init -q --bare origin.git; git init -q; git remote add origin "$PWD/origin.git"
                 mkdir dist; touch dist/bundle dist/SHA256SUMS
                 """);

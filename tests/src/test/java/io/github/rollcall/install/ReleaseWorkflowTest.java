@@ -150,15 +150,12 @@ class ReleaseWorkflowTest {
     @Test
     @Tag(Tier.LONG)
     void aLowerVersionsScriptFindsItsLibraryInANewerCatalog() throws IOException {
-        GitScene.sh(
-                folder,
-                """
+        GitScene.sh(folder, """
                 git init -q -b catalog higher; cd higher; mkdir scripts
                 echo '//DEPS io.github.rollcall:rollcall:99.0.0' >scripts/ElbPresence.java
                 sha256sum scripts/* >SHA256SUMS
                 git add -A; git -c user.name=Test -c user.email=test@example.com commit -q -m higher; git push -q %s catalog
-                """
-                        .formatted(github.repository()));
+                """.formatted(github.repository()));
 
         maintainer.release(bundles);
 
@@ -266,15 +263,13 @@ class ReleaseWorkflowTest {
                             "$JAVA_HOME/bin/java", ToolRunner.jbangsOwnJars().toString()));
             Files.writeString(home.resolve("hosts"), "127.0.0.1 localhost\n");
             Path central = Servers.linkRepositoryWithout("io/github/rollcall", home.resolve("central"));
-            Files.writeString(
-                    Files.createDirectory(home.resolve(".m2")).resolve("settings.xml"),
-                    """
+            Files.writeString(Files.createDirectory(home.resolve(".m2")).resolve("settings.xml"), """
                     <settings>
                       <proxies><proxy><protocol>https</protocol><host>127.0.0.1</host><port>%d</port></proxy></proxies>
                       <mirrors><mirror><id>central</id><mirrorOf>central</mirrorOf><url>%s</url></mirror></mirrors>
                     </settings>
-                    """
-                            .formatted(github.proxyPort(), central.toUri()));
+                    """.formatted(
+                            github.proxyPort(), central.toUri()));
             GitScene.sh(
                     home,
                     "$JAVA_HOME/bin/keytool -importcert -noprompt -keystore trust.p12 -storepass changeit -file "

@@ -30,8 +30,7 @@ import java.util.Map;
  * @param folder takes the place of the host's file system
  */
 record StandInHost(Path folder, UnitFile file, String own, String followed) {
-    private static final String SYSTEMCTL =
-            """
+    private static final String SYSTEMCTL = """
             #!/bin/sh
             get() {
               value=
@@ -75,8 +74,7 @@ record StandInHost(Path folder, UnitFile file, String own, String followed) {
      * Begins the next second. After the last second the tool exits, and a script that still waits is killed. Like systemd, it also
      * sends SIGTERM to the watcher of a turn.
      */
-    private static final String SLEEP =
-            """
+    private static final String SLEEP = """
             #!/bin/sh
             read -r second < second
             second=$((second + 1))
@@ -87,15 +85,13 @@ record StandInHost(Path folder, UnitFile file, String own, String followed) {
             """;
 
     /** Records its arguments for {@link #runTemporaryUnit}. */
-    private static final String SYSTEMD_RUN =
-            """
+    private static final String SYSTEMD_RUN = """
             #!/bin/sh
             ! grep -qs FAIL units/temporary.service/Start && printf '%s\\n' "$@" > temporary
             """;
 
     /** Prints the durations that the tests use in the format of systemd 252. */
-    private static final String SYSTEMD_ANALYZE =
-            """
+    private static final String SYSTEMD_ANALYZE = """
             #!/bin/sh
             case $* in
               'timespan infinity') micros=18446744073709551615 ;;

@@ -24,8 +24,9 @@ class UnattendedExamplesTest {
 
     @Test
     void userDataRunsJbangWithTheCatalogOfOneVersion() throws IOException {
-        assertThat(find("retry jbang .*@.*|release=\\$catalog.*")).isNotEmpty().allSatisfy(line -> assertThat(line)
-                .containsAnyOf("/releases/", "@$release"));
+        assertThat(find("retry jbang .*@.*|release=\\$catalog.*"))
+                .isNotEmpty()
+                .allSatisfy(line -> assertThat(line).containsAnyOf("/releases/", "@$release"));
     }
 
     @Test
@@ -37,8 +38,9 @@ class UnattendedExamplesTest {
 
     @Test
     void onlyRootCanReadTheSettingsThatUserDataWrites() throws IOException {
-        assertThat(find("- path: /etc/default/.*\\n.*")).isNotEmpty().allSatisfy(file -> assertThat(file)
-                .endsWith("permissions: '0600'"));
+        assertThat(find("- path: /etc/default/.*\\n.*"))
+                .isNotEmpty()
+                .allSatisfy(file -> assertThat(file).endsWith("permissions: '0600'"));
     }
 
     /** Returns each match in the README, the manual and the examples, after the path of its file. */

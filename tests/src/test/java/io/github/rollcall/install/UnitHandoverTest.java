@@ -96,10 +96,7 @@ class UnitHandoverTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # scene                             | reason in the journal
             own Job=1 stop running              | ''
             own Job=                            | ''
@@ -152,10 +149,7 @@ class UnitHandoverTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # options               | status                                 | stop timeout | seconds
             ''                      | published: a; ttl=20s linger=0s        | 180s         | 22
             ''                      | announced a; ttl=15s linger=150s       | 180s         | 167
@@ -216,10 +210,7 @@ class UnitHandoverTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # pauses | scene
             0        | ''
             2        | own Job=2 stop running then then temporary Expired=yes

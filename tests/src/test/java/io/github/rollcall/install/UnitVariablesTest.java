@@ -55,10 +55,7 @@ class UnitVariablesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             LEAVE_ON |                                           | scale-in,spot
             LEAVE_ON | ''                                        | scale-in,spot
             LEAVE_ON | ' '                                       | scale-in,spot

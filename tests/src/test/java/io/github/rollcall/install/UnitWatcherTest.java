@@ -29,10 +29,7 @@ class UnitWatcherTest {
 
     /** An early start ignores the order of the units. A queued start keeps it. The number is the second of the start. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # A backend that is down gets one early start.
             1 early app | ''
             1 early app | app Job=3 restart waiting
@@ -97,10 +94,7 @@ class UnitWatcherTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # marks      | pauses | starts      | scene
             restart      | 2      | 1 early app | ''
             stop         | 0      | ''          | own Job=1 stop running
@@ -116,10 +110,7 @@ class UnitWatcherTest {
 
     /** If the followed service has no job, only elb-presence restarts, and systemd holds nothing back. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # marks      | starts      | scene
             stop         | ''          | followed ActiveState=failed
             restart stop | 1 early app | then followed ActiveState=inactive
@@ -135,10 +126,7 @@ class UnitWatcherTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # marks | pauses | starts      | scene
             restart | 3      | 2 early app | then own SubState=stop-sigterm
             restart | 4      | 3 early app | own SubState=start-pre then own SubState=start then own SubState=stop-sigterm

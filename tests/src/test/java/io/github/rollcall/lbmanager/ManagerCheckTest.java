@@ -40,14 +40,12 @@ class ManagerCheckTest {
     private static final String API = "alb/us-east-1/api";
     private static final String WWW = "route53/us-east-1/Z1/www.example.com";
     private static final String KEEP_MEMBERS = "to keep such members, follow docs/lbmanager-runbook.md#correcting-keys";
-    private static final String BALANCERS =
-            """
+    private static final String BALANCERS = """
             <DescribeLoadBalancersResponse><DescribeLoadBalancersResult><LoadBalancers><member><AvailabilityZones><member>
             <ZoneName>us-east-1a</ZoneName></member></AvailabilityZones></member></LoadBalancers></DescribeLoadBalancersResult>
             </DescribeLoadBalancersResponse>
             """;
-    private static final String ACCEPTED_CHANGE =
-            """
+    private static final String ACCEPTED_CHANGE = """
             <ChangeResourceRecordSetsResponse><ChangeInfo><Id>/change/C1</Id><Status>PENDING</Status>
             <SubmittedAt>2026-01-01T00:00:00Z</SubmittedAt></ChangeInfo></ChangeResourceRecordSetsResponse>
             """;
@@ -106,13 +104,15 @@ class ManagerCheckTest {
     @ParameterizedTest
     @CsvSource({"elb, " + WEB + ", i-1", "alb, " + API + ", i-1", "route53, " + WWW + ", 10.0.0.1"})
     void everyActionOfAPolicyIsTestedAndNothingChanges(String type, String balancer, String member) {
-        aws.client(Route53Client.class).changeResourceRecordSets(r -> r.hostedZoneId("Z1")
-                .changeBatch(b -> b.changes(c -> c.action(ChangeAction.CREATE).resourceRecordSet(set -> set.name(
-                                "www.example.com")
-                        .type("A")
-                        .ttl(60L)
-                        .resourceRecords(
-                                ResourceRecord.builder().value("192.0.2.1").build())))));
+        aws.client(Route53Client.class)
+                .changeResourceRecordSets(r -> r.hostedZoneId("Z1")
+                        .changeBatch(b -> b.changes(c -> c.action(ChangeAction.CREATE)
+                                .resourceRecordSet(set -> set.name("www.example.com")
+                                        .type("A")
+                                        .ttl(60L)
+                                        .resourceRecords(ResourceRecord.builder()
+                                                .value("192.0.2.1")
+                                                .build())))));
         put(balancer + "/single/" + member);
         IamPolicy policy = IamPolicy.of("lbmanager-" + type)
                 .with("LOAD_BALANCER", "web")

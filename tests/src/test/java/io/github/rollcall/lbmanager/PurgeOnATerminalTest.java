@@ -17,8 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs {@code purge} from an interactive shell on a real pseudo-terminal. */
 class PurgeOnATerminalTest {
     /** Types one line into bash, answers a question with its first argument, and prints what the terminal has shown. */
-    private static final String TERMINAL =
-            """
+    private static final String TERMINAL = """
             import os, pty, re, sys
             pid, terminal = pty.fork()
             if pid == 0:

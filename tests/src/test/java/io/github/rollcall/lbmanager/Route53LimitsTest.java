@@ -29,8 +29,7 @@ import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
 /** Tests the size limit, the TTL and the propagation delay of Route 53. */
 class Route53LimitsTest extends LbManagerFixture {
     private static final String CHANGE = "ChangeResourceRecordSets";
-    static final String PENDING =
-            """
+    static final String PENDING = """
             <GetChangeResponse xmlns="https://route53.amazonaws.com/doc/2013-04-01/"><ChangeInfo><Id>/change/C1</Id>
             <Status>PENDING</Status><SubmittedAt>2026-01-01T00:00:00Z</SubmittedAt></ChangeInfo></GetChangeResponse>
             """;

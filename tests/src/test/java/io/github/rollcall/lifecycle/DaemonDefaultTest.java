@@ -44,10 +44,7 @@ class DaemonDefaultTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ''                                  | [spot, scale-in]
             --private-ip 10.0.0.1               | [spot, scale-in]
             --instance-id i-2                   | []
@@ -77,10 +74,7 @@ class DaemonDefaultTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ''                       | Detached Detached failing missing | in in in in  | 1
             ''                       | failing Detached Detached         | in in in     | 1
             ''                       | Detached InService Detached       | in in out    | 1

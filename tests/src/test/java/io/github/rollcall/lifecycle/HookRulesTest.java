@@ -20,9 +20,7 @@ class HookRulesTest {
     private final HookClient hook = new HookClient(new Hook(Hook.Kind.TERMINATION, "complete"), api, time.host());
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # hook, target state, the actions in transition, in service and out
             LAUNCH,      UNKNOWN,               NONE COMPLETE NONE
             LAUNCH,      IN_SERVICE,            NONE COMPLETE NONE

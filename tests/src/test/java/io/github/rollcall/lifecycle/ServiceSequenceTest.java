@@ -292,10 +292,7 @@ class ServiceSequenceTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # tool            | events                          | outcomes of the route   | result
             daemon            | stop@10                         | Drained                 | join@0 withdraw@10 drain@10 exit0@25
             daemon            | stop@10                         | NeverRegistered         | join@0 withdraw@10 exit0@10
@@ -316,10 +313,7 @@ class ServiceSequenceTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # tool             | events                          | outcomes of the route         | result
             daemon hook        | terminate@10 stop@40            | Drained                       | join@0 withdraw@10 drain@10 hook@25 exit0@40
             daemon hook        | terminate@10 stop@12            | Drained                       | join@0 withdraw@10 drain@10 hook@25 exit0@25
@@ -354,10 +348,7 @@ class ServiceSequenceTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # tool      | events                                    | result without the times     | from | to
             daemon      | down@0 stop@10                            | join exit75                  | 17   | 18
             daemon      | down@0 stop@10 healed@16                  | join withdraw drain exit0    | 31   | 33
@@ -384,10 +375,7 @@ class ServiceSequenceTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # events                              | outcomes of the route | end of the result
             terminate@10 read-denied@0            | Drained               | withdraw@10 drain@10 repeat@25 hook@25
             standby@10 read-denied@0 terminate@30 | Drained               | drain@10 withdraw@30 drain@30 repeat@45 hook@45
@@ -473,10 +461,7 @@ class ServiceSequenceTest {
             "could not confirm that the lifecycle hook");
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             daemon           | stop@10                   | Drained       | ''
             daemon           | hanging@0 stop@10         | Drained       | still be registered
             daemon           | stop@10                   | TimedOut      | error: not drained

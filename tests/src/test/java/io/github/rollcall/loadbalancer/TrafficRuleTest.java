@@ -14,10 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TrafficRuleTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             healthy      |                                   |                                  | IN_SERVICE
             healthy      |                                   | DEREGISTERED LAST_DEREGISTRATION | IN_SERVICE
             healthy      |                                   | RECENT_DEREGISTRATION            | UNKNOWN
@@ -39,12 +36,11 @@ class TrafficRuleTest {
             (failed)     |                                   | FOUND_EARLIER DEREGISTERED       | UNKNOWN
             """)
     void aReadingProvesOnlyWhatItsPremisesAllow(String word, String reason, String known, TrafficState expected) {
-        Reading reading =
-                switch (word) {
-                    case "(missing)" -> new Reading.Missing();
-                    case "(failed)" -> new Reading.Failed();
-                    default -> new Reading.Listed(MemberHealth.of(new Member("i-1", null), word, reason, null));
-                };
+        Reading reading = switch (word) {
+            case "(missing)" -> new Reading.Missing();
+            case "(failed)" -> new Reading.Failed();
+            default -> new Reading.Listed(MemberHealth.of(new Member("i-1", null), word, reason, null));
+        };
         Set<Premise> premises = known == null
                 ? Set.of()
                 : Stream.of(known.split(" ")).map(Premise::valueOf).collect(Collectors.toSet());

@@ -81,10 +81,7 @@ class TrafficWatchTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # cause        | wanted     | script                       | result              | from | to
             DEREGISTRATION | DRAINED    | 0:ABSENT                     | Reached             | 0    | 0
             DEREGISTRATION | DRAINED    | 0:DRAINING 60:ABSENT         | Reached             | 60   | 75
@@ -114,10 +111,7 @@ class TrafficWatchTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # cause        | fallback      | script                             | delay  | result              | from | to
             DEREGISTRATION | FAIL          | 0:denied                           | 60     | Failed              | 0    | 0
             DEREGISTRATION | FAIL          | 0:down 90:ABSENT                   | 60     | Reached             | 90   | 105

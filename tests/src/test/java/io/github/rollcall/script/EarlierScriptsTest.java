@@ -40,16 +40,14 @@ class EarlierScriptsTest {
 
     @Test
     void thePreviousReleaseReadsTheRecordsOfAnInterruptedLoop() throws IOException {
-        String loop =
-                """
+        String loop = """
                 for (var id : List.of("%s", "%s")) {
                     var registrations = rc.registrations(id);
                     rc.takeOut(registrations, Duration.ofMinutes(1));
                     rc.run("test", id, "=", "%1$s");
                     rc.putBack(registrations, Duration.ofMinutes(1));
                 }
-                """
-                        .formatted(MEMBERS.get(0), MEMBERS.get(1));
+                """.formatted(MEMBERS.get(0), MEMBERS.get(1));
         String repair = "rc.putBack(\"" + MEMBERS.get(1) + "\")";
         try (StrictAws aws = StrictAws.inRealTime()) {
             Balancer api = api(aws);
@@ -108,8 +106,7 @@ class EarlierScriptsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aRollingRestartGoesOnIfEachServiceRegistersItself(boolean isRelease) throws IOException {
-        String script =
-                """
+        String script = """
                 for (var member : rc.members("tg/api")) rc.whileOut(List.of(member), Duration.ofMinutes(1), () -> {
                     System.err.println("restarting " + member.id());
                     while (!Files.exists(Path.of(args[0], member.id()))) Thread.sleep(20);
@@ -133,8 +130,7 @@ class EarlierScriptsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aRepairOfTheUnhealthyMembersSucceedsOnAHealthyDay(boolean isRelease) throws IOException {
-        String script =
-                """
+        String script = """
                 rc.whileOut(rc.unhealthy("tg/api"), Duration.ofMinutes(1), () -> {});
                 System.out.println("done");
                 """;

@@ -258,8 +258,9 @@ class EverydayMethodsTest {
                     .allSatisfy(fleet -> assertThat(rc.instances(fleet)).containsExactly("i-1", "i-2"));
             assertThat(List.of("elb/none", "tg/none", "asg/none"))
                     .allSatisfy(fleet -> assertThatThrownBy(() -> rc.instances(fleet))
-                            .isInstanceOfSatisfying(RollcallException.class, e -> assertThat(e.exit())
-                                    .isEqualTo(78)));
+                            .isInstanceOfSatisfying(
+                                    RollcallException.class,
+                                    e -> assertThat(e.exit()).isEqualTo(78)));
         }
     }
 }

@@ -165,10 +165,12 @@ class ForgottenMembersTest {
             brokenPatch();
         });
 
-        String log = exits(0, rc -> rc.instances("tg/api").forEach(id -> {
-            rc.takeOut(id);
-            rc.putBack(id);
-        }));
+        String log = exits(
+                0,
+                rc -> rc.instances("tg/api").forEach(id -> {
+                    rc.takeOut(id);
+                    rc.putBack(id);
+                }));
 
         assertThat(log).containsOnlyOnce(OMITTED).contains("rc.putBack(\"i-1\")");
     }
@@ -217,8 +219,10 @@ class ForgottenMembersTest {
                 .doesNotContain("warning");
         leaveOut("i-1");
 
-        assertThat(exits(0, rc -> List.of("tg/ap", "tg/api:9090", "elb/api", "asg/api")
-                        .forEach(rc::instances)))
+        assertThat(exits(
+                        0,
+                        rc -> List.of("tg/ap", "tg/api:9090", "elb/api", "asg/api")
+                                .forEach(rc::instances)))
                 .isEmpty();
     }
 
@@ -237,10 +241,12 @@ class ForgottenMembersTest {
     void aLoopWarnsBeforeItEndsAHold() {
         exits(0, rc -> rc.takeOut("i-2"));
 
-        String log = exits(0, rc -> rc.members("tg/api").forEach(member -> {
-            rc.takeOut(member.id());
-            rc.putBack(member.id());
-        }));
+        String log = exits(
+                0,
+                rc -> rc.members("tg/api").forEach(member -> {
+                    rc.takeOut(member.id());
+                    rc.putBack(member.id());
+                }));
 
         assertThat(log).containsOnlyOnce("warning").containsPattern(HELD + ".*putBack.*member=i-2");
         assertThat(api.state("i-2")).isEqualTo(State.HEALTHY);

@@ -48,8 +48,10 @@ class InterruptedScriptsTest {
                 rc.putBack(registrations, TIMEOUT);
             }
         }),
-        PATCH_EVERY_MEMBER(ADDRESSES.keySet(), (rc, patch) -> rc.members("tg/api")
-                .forEach(member -> rc.whileOut(member.id(), TIMEOUT, () -> patch.accept(member.id()))));
+        PATCH_EVERY_MEMBER(
+                ADDRESSES.keySet(),
+                (rc, patch) -> rc.members("tg/api")
+                        .forEach(member -> rc.whileOut(member.id(), TIMEOUT, () -> patch.accept(member.id()))));
 
         @SuppressWarnings("ImmutableEnumChecker")
         private final Set<String> instances;

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that the shell offers what JBang gives every {@code .jsh} script. */
 @Tag(Tier.SLOW)
 class JshPreludeTest {
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
             //DEPS io.github.rollcall:rollcall:VERSION
             print(1); print('c'); print(2.5f); print(new char[] {'a', 'b'}); println()
             println("x"); println(true); println(List.of(BigDecimal.ONE)); println(new char[] {'c', 'd'})
@@ -47,9 +46,7 @@ class JshPreludeTest {
     @Test
     @Tag("each-jdk")
     void aScriptMayDeclareTheSameNamesItself() throws IOException {
-        Path script = Files.writeString(
-                folder.resolve("own.jsh"),
-                """
+        Path script = Files.writeString(folder.resolve("own.jsh"), """
                 void println(Object line) { System.out.print("> " + line); }
                 List<String> lines(String text) { return List.of(text.split(",")); }
                 var lines = lines("a,b")

@@ -46,8 +46,7 @@ class OrdinaryScriptsTest {
 
     @Test
     void putBackRegistersAnInstanceThatItsStopScriptHasDeregistered() throws IOException {
-        String script =
-                """
+        String script = """
                 var found = rc.registrations("10.0.0.1");
                 System.err.println("stopping the service");
                 while (!Files.exists(Path.of(args[0]))) Thread.sleep(20);
@@ -70,8 +69,7 @@ class OrdinaryScriptsTest {
     /** Each pass of the loop stands for one run of the script. The slot is so long that it cannot end between them. */
     @Test
     void aJobThatLeftAnotherHostOutDoesNotStopTheNextJob() throws IOException {
-        String script =
-                """
+        String script = """
                 var slot = Duration.ofDays(18_250);
                 for (int pass = 0; pass < 2; pass++) {
                     var run = Rollcall.open("--instance-id=i-1", "--endpoints=" + args[0], "--aws-timeout=60s");
@@ -97,8 +95,7 @@ class OrdinaryScriptsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aStandbyNeedsNoRegionIfTheFleetIsAnArn(boolean isMetadataDisabled) throws IOException {
-        String script =
-                """
+        String script = """
                 rc = Rollcall.open("--instance-id=i-2", "--aws-timeout=60s");
                 System.out.print(rc.onMaster(args[0], "report", Duration.ofHours(1), () -> {}));
                 """;

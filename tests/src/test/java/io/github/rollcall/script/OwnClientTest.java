@@ -157,8 +157,7 @@ class OwnClientTest {
         // The chain finds the key in this JVM's variables before it would read a profile or ask the metadata service.
         ProfileFile file = ProfileFile.builder()
                 .type(ProfileFile.Type.CREDENTIALS)
-                .content(
-                        """
+                .content("""
                         [default]
                         aws_access_key_id=OTHER
                         aws_secret_access_key=test

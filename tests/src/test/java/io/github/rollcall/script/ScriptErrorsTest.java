@@ -25,10 +25,7 @@ class ScriptErrorsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             var x = rc.run("sh", "-c", "exit 3")                 | 65 | task.jsh:2:
             rc.run("sh", "-c", "exit 3")                         | 3  | sh exited with 3
             String first = args[0];                              | 70 | task.jsh:2: java.lang.ArrayIndexOutOfBounds
@@ -64,8 +61,7 @@ class ScriptErrorsTest {
     void argumentsStayTextAndWindowsFilesAreRead() throws IOException {
         String hostile = "\"); System.exit(9); // \\u0022 \n ü";
 
-        String script =
-                """
+        String script = """
                 /* A comment
                 /that is no command. */
                 void first() {
@@ -84,8 +80,7 @@ class ScriptErrorsTest {
 
     @Test
     void aLineThatCannotStartAStatementContinuesThePreviousOne() throws IOException {
-        InProcess.Run run = run(
-                """
+        InProcess.Run run = run("""
                 int spare = 5
                     - 2;
                 var name = " web "

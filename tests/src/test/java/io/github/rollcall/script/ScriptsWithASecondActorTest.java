@@ -99,9 +99,10 @@ class ScriptsWithASecondActorTest {
 
     /** The shipped script does not start while a member is draining. */
     static Stream<Arguments> scenes() {
-        return Stream.of(Roll.values()).flatMap(roll -> Stream.of(Change.values())
-                .filter(change -> roll != Roll.SHIPPED || change != Change.REGISTER_A_DRAINING_MEMBER)
-                .map(change -> Arguments.of(roll, change)));
+        return Stream.of(Roll.values())
+                .flatMap(roll -> Stream.of(Change.values())
+                        .filter(change -> roll != Roll.SHIPPED || change != Change.REGISTER_A_DRAINING_MEMBER)
+                        .map(change -> Arguments.of(roll, change)));
     }
 
     @ParameterizedTest

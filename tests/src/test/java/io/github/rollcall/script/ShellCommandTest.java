@@ -125,10 +125,7 @@ class ShellCommandTest {
 
     @Test
     void aJavaFileExitsAlthoughItClosesNothing() throws IOException {
-        Path script = Files.writeString(
-                folder.resolve("Forgetful.java"),
-                DEPS
-                        + """
+        Path script = Files.writeString(folder.resolve("Forgetful.java"), DEPS + """
                         class Forgetful {
                             public static void main(String[] args) {
                                 var rc = io.github.rollcall.script.Rollcall.open();

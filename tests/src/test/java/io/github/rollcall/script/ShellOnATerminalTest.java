@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Types into the shell on a real pseudo-terminal. */
 class ShellOnATerminalTest {
     /** Starts its arguments on a terminal, types each line when the expected text has appeared, and prints what was shown. */
-    private static final String TERMINAL =
-            """
+    private static final String TERMINAL = """
             import fcntl, os, pty, re, select, struct, sys, termios
             pid, terminal = pty.fork()
             if pid == 0:
@@ -59,8 +58,7 @@ class ShellOnATerminalTest {
             assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isEqualTo(7);
             assertThat(run.out())
                     .startsWith("The variable rc is")
-                    .contains(
-                            """
+                    .contains("""
                             $1 ==> [
                               tg/api i-0123456789abcdef0:8080 in service
                               tg/api i-0fedcba9876543210:8080 in service

@@ -388,9 +388,7 @@ class ShippedScriptsTest {
     @Test
     void aLoopIsFinishedAfterASignalAKillAndAnExit() throws IOException {
         Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND)).deregistrationDelay(Duration.ofSeconds(5));
-        Path script = Files.writeString(
-                folder.resolve("loop.jsh"),
-                """
+        Path script = Files.writeString(folder.resolve("loop.jsh"), """
                 for (var member : rc.members("tg/api")) rc.whileOut(member.id(), () -> {
                     System.err.println("patching " + member.id());
                     if (args[0].equals("exit")) System.exit(3);
@@ -426,9 +424,7 @@ class ShippedScriptsTest {
     @Test
     void aTakeOutIsContinuedAfterASignalAndIsFinalAfterAnExit() throws IOException {
         Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
-        Path script = Files.writeString(
-                folder.resolve("next.jsh"),
-                """
+        Path script = Files.writeString(folder.resolve("next.jsh"), """
                 var next = rc.members("tg/api").get(0);
                 rc.takeOut(List.of(next), Duration.ofMinutes(1));
                 System.err.println("took " + next.id());

@@ -69,8 +69,8 @@ class TwoAccountsTest {
     /** Runs the manual's loop, and returns the hosts on which the block ran. */
     private static List<String> patchAll(SimulatedScripts account, String balancer) {
         List<String> patched = new ArrayList<>();
-        Result result = account.run(
-                rc -> rc.members(balancer).forEach(one -> rc.whileOut(one.id(), TIMEOUT, () -> patched.add(one.id()))));
+        Result result = account.run(rc ->
+                rc.members(balancer).forEach(one -> rc.whileOut(one.id(), TIMEOUT, () -> patched.add(one.id()))));
         assertThat(result.exit()).as(result.err()).isZero();
         return patched;
     }

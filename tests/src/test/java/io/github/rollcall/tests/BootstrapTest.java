@@ -315,9 +315,7 @@ class BootstrapTest {
         Path checkout = clone("a clone/of mine");
         Path link = Files.createSymbolicLink(folder.resolve("a link"), checkout.resolve("jbang"));
         Path script = checkout.resolve("scripts/ElbPresence.java");
-        Files.writeString(
-                script,
-                """
+        Files.writeString(script, """
                 class ElbPresence { public static void main(String[] a) { System.out.println(1); } }
                 """);
         Path jars = ToolRunner.jbangsOwnJars();
@@ -436,9 +434,10 @@ class BootstrapTest {
         try (Run waiting = jbang(ToolRunner.root(), "-")
                 .env("XDG_CACHE_HOME", cache.toString())
                 .startWithOpenInput()) {
-            Awaitility.await().until(() -> waiting.handle()
-                    .children()
-                    .anyMatch(child -> child.info().command().orElse("").endsWith("/java")));
+            Awaitility.await()
+                    .until(() -> waiting.handle()
+                            .children()
+                            .anyMatch(child -> child.info().command().orElse("").endsWith("/java")));
 
             shell("flock -n '" + cache + "/rollcall/lock' true");
         }
@@ -467,9 +466,7 @@ class BootstrapTest {
     }
 
     private Path scriptThatCopies() throws IOException {
-        return Files.writeString(
-                folder.resolve("Cat.java"),
-                """
+        return Files.writeString(folder.resolve("Cat.java"), """
                 class Cat { public static void main(String[] a) throws Exception {
                   System.out.println(String.join(",", a));
                   System.in.transferTo(System.out); System.out.flush(); System.exit(42); } }

@@ -149,9 +149,10 @@ class CatalogTest {
             // etcd-presence and the shell need HttpClient for Docker.
             String clients =
                     "netty-nio-client|apache5?-client" + (alias.matches("etcd-presence|shell") ? "" : "|httpclient");
-            assertThat(jars).as("no HTTP client beside the JDK's").isNotEmpty().noneMatch(jar -> jar.getFileName()
-                    .toString()
-                    .matches("(" + clients + ").*"));
+            assertThat(jars)
+                    .as("no HTTP client beside the JDK's")
+                    .isNotEmpty()
+                    .noneMatch(jar -> jar.getFileName().toString().matches("(" + clients + ").*"));
 
             Matcher line = Pattern.compile("\\| `" + alias + "` \\| ([0-9.]+) MiB \\| (\\d+) \\|")
                     .matcher(page);

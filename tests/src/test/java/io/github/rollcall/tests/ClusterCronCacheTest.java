@@ -232,8 +232,7 @@ class ClusterCronCacheTest extends ClusterCronScene {
     void theOriginalReadsItAsAnAnswerThatHasExpired() throws IOException {
         assertAsks(1, null);
         // As the original does: it expects a date in every object.
-        String original =
-                """
+        String original = """
                 import datetime, json, sys
                 def dated(o):
                     o["isodate"] = datetime.datetime.strptime(o["isodate"], "%Y-%m-%dT%H:%M:%S.%f")
@@ -403,8 +402,7 @@ class ClusterCronCacheTest extends ClusterCronScene {
     void aLockThatIsHeldForTooLongIsNotWaitedFor() throws IOException {
         ini("[cache]", "max_iter = 1");
         assertAsks(1, null);
-        String hold =
-                """
+        String hold = """
                 import fcntl, sys, time
                 f = open(sys.argv[1], "r+")
                 fcntl.lockf(f, fcntl.LOCK_EX)

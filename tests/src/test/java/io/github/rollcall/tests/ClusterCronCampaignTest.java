@@ -193,9 +193,12 @@ class ClusterCronCampaignTest {
             times.merge(slot, -(int) late, Integer::sum);
         });
 
-        assertThat(times).as("seed " + seed).hasSize(rounds * JOBS).allSatisfy((slot, n) -> assertThat(n)
-                .as(() -> slot + "\n" + started.get(slot))
-                .isBetween(isLostByAKill(slot) ? 0 : 1, 1));
+        assertThat(times)
+                .as("seed " + seed)
+                .hasSize(rounds * JOBS)
+                .allSatisfy((slot, n) -> assertThat(n)
+                        .as(() -> slot + "\n" + started.get(slot))
+                        .isBetween(isLostByAKill(slot) ? 0 : 1, 1));
         assertThat(times.values().stream().filter(n -> n == 0))
                 .as("lost by a kill in a time of milliseconds, seed " + seed)
                 .hasSizeLessThanOrEqualTo(1 + times.size() / 100);

@@ -81,8 +81,9 @@ class ClusterCronCommandTest extends ClusterCronScene {
     }
 
     private void assertEnds(long pid) {
-        await("process " + pid + " ends").atMost(LONG).until(() -> ProcessHandle.of(pid)
-                .isEmpty());
+        await("process " + pid + " ends")
+                .atMost(LONG)
+                .until(() -> ProcessHandle.of(pid).isEmpty());
     }
 
     // --- its code and output

@@ -205,17 +205,14 @@ class ClusterCronTest extends ClusterCronScene {
                 .run();
 
         assertThat(run.exit()).isEqualTo(1);
-        assertThat(run.out().replaceAll(" {2,}", "  "))
-                .isEqualTo(
-                        """
+        assertThat(run.out().replaceAll(" {2,}", "  ")).isEqualTo("""
                         MEMBER  STATE  AWS SAYS  CHOSEN  THIS
                         %s:80  draining  draining Target.DeregistrationInProgress: Target deregistration is in progress  -  -
                         %s:8080  in service  healthy  master  -
                         %s:8081  initial  initial  master  -
                         %s:8080  in service  healthy  -  this instance
                         %s is master: the first in alphabetic order
-                        """
-                                .formatted(first, second, second, third, second));
+                        """.formatted(first, second, second, third, second));
         assertThat(folder.resolve("ran")).doesNotExist();
         assertThat(on("i-0123", "--explain", "alb", api).run().out()).endsWith("\nthis instance is not a member\n");
     }
@@ -239,12 +236,10 @@ class ClusterCronTest extends ClusterCronScene {
     void explainPrintsJsonWithTheSameExitCodes() {
         String web = classic();
         aws.answer("DescribeInstanceHealth", ALWAYS, instanceHealth(first, "InService", "N/A", "N/A"));
-        String expected =
-                """
+        String expected = """
                 {"master": "%1$s", "self": "%1$s", "rule": "the first in alphabetic order",
                  "members": [{"name": "%1$s", "health": "in service", "why": "InService"}]}
-                """
-                        .formatted(first);
+                """.formatted(first);
 
         Run master = on(first, "--explain", "--json", "elb", web, "false").run();
         Run stranger = on("i-0123", "--explain", "--json", "elb", web).run();

@@ -15,11 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("core")
 class CommandLineTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             elb-presence                                        | no load balancer: specify --elb NAME or --target-group NAME
             elb-presence --no-such-option                       | Unknown option: '--no-such-option'
             elb-presence --elb a,,b                             | --elb contains an empty name

@@ -195,8 +195,9 @@ class DemoTest {
         String page = Files.readString(ToolRunner.root().resolve("docs/tutorial.md"));
         String steps = page.substring(page.indexOf("## 2."), page.indexOf("## 6."));
         StringBuilder script = new StringBuilder();
-        staying.lines().filter(line -> line.startsWith("  export ")).forEach(line -> script.append(line)
-                .append('\n'));
+        staying.lines()
+                .filter(line -> line.startsWith("  export "))
+                .forEach(line -> script.append(line).append('\n'));
         // A reader waits for the log line before the next step.
         String ready =
                 "until [ \"$(grep -c 'elb-presence: ready' \"$0\")\" = \"$(jobs -p | wc -l)\" ]; do sleep 0.1; done\n";

@@ -83,9 +83,10 @@ class DockerImageTest {
                     .split(" "));
 
             String[] keys = "exec etcd etcdctl --endpoints 127.0.0.1:4001 get --prefix /containers/".split(" ");
-            await().ignoreExceptions().untilAsserted(() -> assertThat(docker.docker(keys))
-                    .as(log(docker))
-                    .contains("/containers/my_container/80/port\n8080\n"));
+            await().ignoreExceptions()
+                    .untilAsserted(() -> assertThat(docker.docker(keys))
+                            .as(log(docker))
+                            .contains("/containers/my_container/80/port\n8080\n"));
             docker.docker("stop", "--time", "60", "presence");
             assertThat(docker.docker(keys)).isBlank();
         }

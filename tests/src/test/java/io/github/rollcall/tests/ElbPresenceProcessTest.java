@@ -181,8 +181,7 @@ class ElbPresenceProcessTest extends ElbPresenceScene {
                 + "; sleep 1; exit 4";
         var code = folder.resolve("code");
         // A terminal of its own for the tool; Ctrl-C is typed when the command is up.
-        String typist =
-                """
+        String typist = """
                 import os, pty, sys, time
                 pid, fd = pty.fork()
                 if pid == 0:
@@ -218,8 +217,7 @@ class ElbPresenceProcessTest extends ElbPresenceScene {
     void anInterruptThatIsNoKeystrokeReachesTheCommandInATerminalToo() throws Exception {
         String web = moto.classic();
         var code = folder.resolve("code");
-        String killer =
-                """
+        String killer = """
                 import os, pty, signal, sys
                 pid, fd = pty.fork()
                 if pid == 0:

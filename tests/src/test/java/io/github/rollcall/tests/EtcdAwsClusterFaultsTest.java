@@ -47,9 +47,7 @@ class EtcdAwsClusterFaultsTest {
         ToolRunner.Run good =
                 node.own(ToolRunner.tool("etcd-aws-cluster")).args("-vv").run();
         assertThat(good.exit()).as("%s", good).isZero();
-        assertThat(good.out())
-                .isEqualTo(
-                        """
+        assertThat(good.out()).isEqualTo("""
                         ETCD_NAME=%1$s
                         ETCD_LISTEN_CLIENT_URLS=%2$s
                         ETCD_LISTEN_PEER_URLS=%3$s
@@ -58,8 +56,7 @@ class EtcdAwsClusterFaultsTest {
                         ETCD_INITIAL_CLUSTER_STATE=new
                         ETCD_INITIAL_CLUSTER=%1$s=%3$s
                         ETCD_INITIAL_CLUSTER_TOKEN=%4$s
-                        """
-                                .formatted(node.id, node.clientUrl(), node.peerUrl(), lab.group));
+                        """.formatted(node.id, node.clientUrl(), node.peerUrl(), lab.group));
     }
 
     @Test

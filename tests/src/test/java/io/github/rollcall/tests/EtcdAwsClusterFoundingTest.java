@@ -116,9 +116,10 @@ class EtcdAwsClusterFoundingTest {
     void whoIsNotInTheListThatHasStartedDoesNotObjectToIt() {
         lab = EtcdLab.of(3);
         List<Node> nodes = lab.nodes();
-        nodes.stream().map(this::waits).toList().forEach(run -> assertThat(run.exit())
-                .as("%s", run)
-                .isZero());
+        nodes.stream()
+                .map(this::waits)
+                .toList()
+                .forEach(run -> assertThat(run.exit()).as("%s", run).isZero());
         nodes.get(0).startEtcd(Way.ENVIRONMENT_FILE);
         Node newcomer = lab.replace(nodes.get(2));
 

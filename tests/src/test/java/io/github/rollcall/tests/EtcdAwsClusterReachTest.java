@@ -206,12 +206,15 @@ class EtcdAwsClusterReachTest {
         assertThat(moved.printed())
                 .containsEntry("ETCD_LISTEN_PEER_URLS", peerUrl)
                 .containsEntry("ETCD_INITIAL_CLUSTER_STATE", "existing");
-        Awaitility.await().ignoreExceptions().untilAsserted(() -> assertThat(lab.members())
-                .filteredOn(m -> m.name().equals(moved.id))
-                .allSatisfy(m -> {
-                    assertThat(m.peerUrls()).containsExactly(peerUrl);
-                    assertThat(m.clientUrls()).containsExactly(moved.clientUrl().replace(moved.address, address));
-                }));
+        Awaitility.await()
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(lab.members())
+                        .filteredOn(m -> m.name().equals(moved.id))
+                        .allSatisfy(m -> {
+                            assertThat(m.peerUrls()).containsExactly(peerUrl);
+                            assertThat(m.clientUrls())
+                                    .containsExactly(moved.clientUrl().replace(moved.address, address));
+                        }));
     }
 
     // ---
@@ -241,17 +244,14 @@ class EtcdAwsClusterReachTest {
     }
 
     private void startByHand(Node node) throws IOException {
-        Files.writeString(
-                node.parameters,
-                """
+        Files.writeString(node.parameters, """
                 ETCD_NAME=%1$s
                 ETCD_LISTEN_CLIENT_URLS=%2$s
                 ETCD_ADVERTISE_CLIENT_URLS=%2$s
                 ETCD_LISTEN_PEER_URLS=%3$s
                 ETCD_INITIAL_ADVERTISE_PEER_URLS=%3$s
                 ETCD_INITIAL_CLUSTER=%1$s=%3$s
-                """
-                        .formatted(node.id, node.clientUrl(), node.peerUrl()));
+                """.formatted(node.id, node.clientUrl(), node.peerUrl()));
         node.startEtcd(Way.ENVIRONMENT_FILE);
         Awaitility.await()
                 .ignoreExceptions()

@@ -38,8 +38,9 @@ class EtcdAwsClusterTest {
 
         lab.awaitMembers(lab.nodes());
         assertThat(lab.clusters()).hasSize(1);
-        assertThat(lab.nodes()).allSatisfy(n -> assertThat(n.printed().get("ETCD_INITIAL_CLUSTER"))
-                .isEqualTo(lab.nodes().get(0).printed().get("ETCD_INITIAL_CLUSTER")));
+        assertThat(lab.nodes())
+                .allSatisfy(n -> assertThat(n.printed().get("ETCD_INITIAL_CLUSTER"))
+                        .isEqualTo(lab.nodes().get(0).printed().get("ETCD_INITIAL_CLUSTER")));
         // Who comes when the others have their quorum already finds itself listed by a cluster that exists.
         assertThat(lab.nodes())
                 .filteredOn(n -> n.printed().get("ETCD_INITIAL_CLUSTER_STATE").equals("new"))

@@ -128,8 +128,7 @@ class ExamplesTest extends ElbPresenceScene {
         Path schema = Servers.unpacked("cloud-init")
                 .resolve("usr/lib/python3/dist-packages/cloudinit/config/schemas/schema-cloud-config-v1.json");
         assumeTrue(Files.exists(schema), "cloud-init's schema is not on this machine: run tests/run");
-        String check =
-                """
+        String check = """
                 import json, jsonschema, sys, yaml
                 schema = jsonschema.Draft4Validator(json.load(open(sys.argv[1])))
                 for config in sys.argv[2:]:

@@ -34,8 +34,7 @@ class FleetRecipesTest {
     private static final String HOOK_VALUES =
             "(?:LifecycleHookName: |_hook \\{\\s+name += \"|:EC2_INSTANCE_|Result: |_result += \")(\\w+)";
     /** Makes a stack in moto, whose group's name it prints. */
-    private static final String CREATE =
-            """
+    private static final String CREATE = """
             import boto3, sys
             image, subnet, group, file, url = sys.argv[1:]
             stack = boto3.client("cloudformation", endpoint_url=url)

@@ -111,10 +111,7 @@ class InstallTest {
 
     /** A copy of both commands, to be damaged. */
     private void copy() {
-        assertThat(ToolRunner.command(
-                                "sh",
-                                "-c",
-                                """
+        assertThat(ToolRunner.command("sh", "-c", """
                                 for part in bin lib share units; do cp -a "$0/$part" "$1" || exit; done
                                 cd "$1"/lib/rollcall && for tool in *-bin-*; do
                                   name=${tool##*-bin-}
@@ -313,8 +310,10 @@ class InstallTest {
         assertThat(killed.isAlive()).as("%s", killed).isTrue();
         killed.signal("KILL").exit();
 
-        await("the training ends, too").until(() -> ProcessHandle.allProcesses()
-                .noneMatch(process -> process.info().commandLine().orElse("").contains(tool + "/")));
+        await("the training ends, too")
+                .until(() -> ProcessHandle.allProcesses()
+                        .noneMatch(process ->
+                                process.info().commandLine().orElse("").contains(tool + "/")));
         assertTellsItsVersion(version(folder, "one"));
 
         Path before = tool.resolve("1/bin/one");
@@ -385,8 +384,7 @@ class InstallTest {
                         ls "$0"/lib/rollcall/*/*/lib >&2
                         [ $code != 0 ] || "$0/bin/one" --version
                         exit $code
-                        """
-                                .formatted(disk),
+                        """.formatted(disk),
                         folder.toString())
                 .run();
 

@@ -111,8 +111,9 @@ class LbManagerRemediesTest extends LbManagerScene {
                 .isEqualTo("ok");
 
         etcd.put(firstKey, "");
-        Awaitility.await().until(() -> !etcd.all("/rollcall/lbmanager/lbManager/existing/")
-                .isEmpty());
+        Awaitility.await()
+                .until(() ->
+                        !etcd.all("/rollcall/lbmanager/lbManager/existing/").isEmpty());
 
         delete(key(retired));
         awaitMembers(healthy);

@@ -124,7 +124,8 @@ class LibraryPageTest {
                 .map(found -> found.group(1))
                 .toList();
 
-        assertThat(nouns).hasSizeGreaterThan(20).allSatisfy(noun -> assertThat(sources)
-                .contains(noun + ".java"));
+        assertThat(nouns)
+                .hasSizeGreaterThan(20)
+                .allSatisfy(noun -> assertThat(sources).contains(noun + ".java"));
     }
 }

@@ -60,7 +60,6 @@ public final class Packed {
                 [ $code = 255 ] && eval "exec $out"
                 [ -z "$out" ] || printf '%%s\\n' "$out"
                 exit $code
-                """
-                .formatted(java, jars);
+                """.formatted(java, jars);
     }
 }

@@ -109,14 +109,12 @@ class PublishTest extends ElbPresenceScene {
             String host = proxy.url().getHost();
             int port = proxy.url().getPort();
             Files.writeString(
-                    Files.createDirectories(home.resolve(".m2")).resolve("settings.xml"),
-                    """
+                    Files.createDirectories(home.resolve(".m2")).resolve("settings.xml"), """
                     <settings>
                       <proxies><proxy><protocol>http</protocol><host>%s</host><port>%d</port></proxy></proxies>
                       <mirrors><mirror><id>central</id><mirrorOf>central</mirrorOf><url>http://central.example/central</url></mirror></mirrors>
                     </settings>
-                    """
-                            .formatted(host, port));
+                    """.formatted(host, port));
             ToolRunner bare = ToolRunner.command()
                     .env("PATH", folder + ":/usr/bin:/bin")
                     .env("HOME", home.toString())
@@ -153,9 +151,7 @@ class PublishTest extends ElbPresenceScene {
     }
 
     private void assertTheShellRunsAScript(ToolRunner jbang, String web) throws IOException {
-        Path script = Files.writeString(
-                folder.resolve("count.jsh"),
-                """
+        Path script = Files.writeString(folder.resolve("count.jsh"), """
                 System.out.println(rc.members("elb/" + args[0]).size())
                 rc.members("elb/missing")
                 System.out.println("after the error")

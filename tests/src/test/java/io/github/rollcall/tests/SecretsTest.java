@@ -91,9 +91,7 @@ class SecretsTest extends ElbPresenceScene {
     @Test
     void aProfileMayAssumeARole() throws Exception {
         String web = moto.classic();
-        Path config = Files.writeString(
-                folder.resolve("config"),
-                """
+        Path config = Files.writeString(folder.resolve("config"), """
                 [profile operator]
                 role_arn = arn:aws:iam::123456789012:role/operator
                 source_profile = base
@@ -101,8 +99,7 @@ class SecretsTest extends ElbPresenceScene {
                 aws_access_key_id = AKIABASE
                 aws_secret_access_key = %s
                 aws_session_token = %s
-                """
-                        .formatted(SECRET, TOKEN));
+                """.formatted(SECRET, TOKEN));
         aws.throttle("AssumeRole", 1);
 
         InProcess.Run run = elbPresence("--register-only", "-vv", "--elb", web)
@@ -119,9 +116,7 @@ class SecretsTest extends ElbPresenceScene {
 
     @Test
     void aRoleThatAProfileMayNotAssumeIsNamed() throws Exception {
-        Path config = Files.writeString(
-                folder.resolve("config"),
-                """
+        Path config = Files.writeString(folder.resolve("config"), """
                 [profile operator]
                 role_arn = arn:aws:iam::123456789012:role/operator
                 source_profile = base

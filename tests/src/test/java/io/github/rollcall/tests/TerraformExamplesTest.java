@@ -31,8 +31,7 @@ import software.amazon.awssdk.services.ec2.model.Subnet;
 class TerraformExamplesTest {
     private static final Path CONDA = Servers.cache().resolve("conda");
     private static final Path PLUGINS = CONDA.resolve("terraform-provider-aws/plugins");
-    private static final String POLICY =
-            """
+    private static final String POLICY = """
             import boto3, json, sys
             print(json.dumps(boto3.client("iam").get_role_policy(RoleName=sys.argv[1], PolicyName=sys.argv[2])["PolicyDocument"]))
             """;

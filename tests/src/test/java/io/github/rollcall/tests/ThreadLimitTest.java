@@ -37,8 +37,7 @@ class ThreadLimitTest extends ElbPresenceScene {
             1_000_000_000 + 100 * (int) ProcessHandle.current().pid());
 
     /** This holds every free thread while the file "take" exists. It exits with 3 when the file "exit" appears. */
-    private static final String GREEDY =
-            """
+    private static final String GREEDY = """
             import os, threading, time
             os.chdir(os.environ["FOLDER"])
             release = threading.Event()
@@ -138,8 +137,9 @@ class ThreadLimitTest extends ElbPresenceScene {
         try {
             assertThat(run.signal("TERM").exit()).as("%s", run).isEqualTo(5);
 
-            assertThat(launched).hasSize(2).allMatch(process -> ProcessEntry.of(process.pid())
-                    .isEmpty());
+            assertThat(launched)
+                    .hasSize(2)
+                    .allMatch(process -> ProcessEntry.of(process.pid()).isEmpty());
         } finally {
             launched.forEach(ProcessHandle::destroyForcibly);
         }

@@ -56,8 +56,11 @@ class CoreListTest {
     }
 
     private static boolean needsMore(MethodSource test) {
-        return new ServerUse().mayReach(test.getJavaClass(), test.getJavaMethod(), call -> call.owner()
-                .matches(NEEDS_MORE));
+        return new ServerUse()
+                .mayReach(
+                        test.getJavaClass(),
+                        test.getJavaMethod(),
+                        call -> call.owner().matches(NEEDS_MORE));
     }
 
     private List<MethodSource> listedTests() throws IOException {

@@ -41,9 +41,7 @@ class RunStepsTest {
         program("bin/step", "#!/bin/sh\necho \"$1\" >>steps\n[ \"$1\" != \"$FAILING\" ]\n");
         program("jbang", "#!/bin/sh\necho \"$3\" >>built\necho \"$*\" >>calls\nstep jbang\n");
         program("tests/servers", "#!/bin/sh\nfor name; do step \"$name\" || exit; done\n");
-        program(
-                "bin/mvn",
-                """
+        program("bin/mvn", """
                 #!/bin/sh
                 for option; do
                   case $option in -Drollcall.report=*) echo "$REPORT" >"${option#*=}" ;; esac

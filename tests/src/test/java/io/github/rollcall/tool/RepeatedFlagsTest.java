@@ -72,10 +72,7 @@ class RepeatedFlagsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             --quiet -o x --quiet         | --quiet -o x
             -q --quiet -quiet            | -q
             --quiet=TRUE -q              | --quiet=TRUE

@@ -11,9 +11,7 @@ class TextTableTest {
                 .row("elb/a-long-name", "InService")
                 .row("tg/b", null);
 
-        assertThat(table)
-                .hasToString(
-                        """
+        assertThat(table).hasToString("""
                 TARGET           STATE
                 elb/a-long-name  InService
                 tg/b             -

@@ -12,10 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that no message shows the password in a URL. */
 class UrlCredentialsTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             at http://root:hunter2@host:1/x failed  | at http://host:1/x failed
             http://root:hun/ter@2,x#@host           | http://host
             https://TOKEN@host/repo                 | https://host/repo

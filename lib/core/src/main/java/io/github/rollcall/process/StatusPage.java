@@ -27,8 +27,7 @@ final class StatusPage {
 
     /** Renders the whole page, with a summary line unless the summary is empty. */
     String page(String tool, Status status, List<Status.Fact> summary, String nonce) {
-        String template =
-                """
+        String template = """
                 <!doctype html>
                 <html lang="en">
                 <head>
@@ -65,8 +64,7 @@ final class StatusPage {
         Html changes = status.changes().isEmpty()
                 ? html("<p>No changes since this process started.</p>\n")
                 : table("changes", all(status.changes(), StatusPage::change), "Time", "Resource", "Change", "Result");
-        String template =
-                """
+        String template = """
                 <p class="soft">version %s%s; updated %s</p>
                 %s%s<h2>State</h2>
                 %s<h2>Recent changes</h2>

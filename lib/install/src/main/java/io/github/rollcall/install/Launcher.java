@@ -34,12 +34,11 @@ final class Launcher {
     static void write(Path root, String tool, String note, Location location, JavaCommand command) throws IOException {
         Path lib = root.resolve("lib");
         Path file = root.resolve("bin").resolve(tool);
-        String self =
-                switch (location) {
-                    case FIXED -> quoted(file.toString());
-                    // The PATH of a crontab often lacks the system's folders.
-                    case MOVABLE -> "$(PATH=/usr/bin:/bin:$PATH; readlink -f \"$0\")";
-                };
+        String self = switch (location) {
+            case FIXED -> quoted(file.toString());
+            // The PATH of a crontab often lacks the system's folders.
+            case MOVABLE -> "$(PATH=/usr/bin:/bin:$PATH; readlink -f \"$0\")";
+        };
         String jars = command.jars().stream()
                 .map(jar -> "$here/" + lib.relativize(jar))
                 .collect(Collectors.joining(":"));

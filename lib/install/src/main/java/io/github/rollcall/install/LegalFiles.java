@@ -104,9 +104,10 @@ final class LegalFiles {
             throws IOException {
         try (ZipFile jar = new ZipFile(library.jar().toFile())) {
             for (ZipEntry entry : Collections.list(jar.entries())) {
-                legalText(jar, entry).ifPresent(text -> sourcesOfText
-                        .computeIfAbsent(text.stripTrailing(), first -> new ArrayList<>())
-                        .add(entry.getName() + " in " + library.coordinates()));
+                legalText(jar, entry)
+                        .ifPresent(text -> sourcesOfText
+                                .computeIfAbsent(text.stripTrailing(), first -> new ArrayList<>())
+                                .add(entry.getName() + " in " + library.coordinates()));
             }
         }
     }

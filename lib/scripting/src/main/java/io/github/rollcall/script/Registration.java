@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param reason the state and the reason in the words of AWS
  */
 @NullMarked
-public record Registration(String balancer, String id, @Nullable Integer port, State state, String reason) {
+public record Registration(
+        String balancer, String id, @Nullable Integer port, State state, String reason) {
     /**
      * Returns a member that is expected to be in service, for {@link Rollcall#putBack}. In a target group, it has the port that
      * follows the group's name, or else the group's own port.

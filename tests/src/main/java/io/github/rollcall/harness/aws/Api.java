@@ -79,14 +79,13 @@ abstract class Api implements SdkClient {
     }
 
     static AwsServiceException error(String code, String message) {
-        int status =
-                switch (code) {
-                    case "AccessDenied", "ExpiredToken", "InvalidClientTokenId" -> 403;
-                    case "NoSuchHostedZone", "NoSuchChange" -> 404;
-                    case "InternalFailure", "ResourceContention" -> 500;
-                    case "ServiceUnavailable" -> 503;
-                    default -> 400;
-                };
+        int status = switch (code) {
+            case "AccessDenied", "ExpiredToken", "InvalidClientTokenId" -> 403;
+            case "NoSuchHostedZone", "NoSuchChange" -> 404;
+            case "InternalFailure", "ResourceContention" -> 500;
+            case "ServiceUnavailable" -> 503;
+            default -> 400;
+        };
         return AwsServiceException.builder()
                 .statusCode(status)
                 .requestId("0")

@@ -143,8 +143,9 @@ public final class Balancer {
 
     /** Adds members that have always been registered, so that even a lagging read shows them. */
     public Balancer with(String... ids) {
-        return change(() -> List.of(ids).forEach(id -> history(new Member(id, null))
-                .set(History.ALWAYS, new Write(true, History.ALWAYS, History.ALWAYS))));
+        return change(() -> List.of(ids)
+                .forEach(id -> history(new Member(id, null))
+                        .set(History.ALWAYS, new Write(true, History.ALWAYS, History.ALWAYS))));
     }
 
     /** Registers a member now. AWS ignores the registration of an address that is being drained. */

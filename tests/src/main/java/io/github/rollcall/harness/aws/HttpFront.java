@@ -103,13 +103,12 @@ final class HttpFront implements AutoCloseable {
         }
         Element form = new Element().addForm(new String(body, StandardCharsets.UTF_8));
         String operation = form.text("Action");
-        Api api =
-                switch (form.text("Version")) {
-                    case "2012-06-01" -> aws.classic;
-                    case "2015-12-01" -> aws.targetGroups;
-                    case "2011-01-01" -> aws.scaling;
-                    default -> throw Api.error("InvalidAction", "The stand-in does not implement " + operation);
-                };
+        Api api = switch (form.text("Version")) {
+            case "2012-06-01" -> aws.classic;
+            case "2015-12-01" -> aws.targetGroups;
+            case "2011-01-01" -> aws.scaling;
+            default -> throw Api.error("InvalidAction", "The stand-in does not implement " + operation);
+        };
         String result = element(operation + "Result", call(api, caller, operation, form));
         return element(operation + "Response", result + METADATA);
     }

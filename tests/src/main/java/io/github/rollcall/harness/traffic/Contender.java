@@ -15,8 +15,7 @@ public record Contender(String name, Optional<ToolCommand> daemon, boolean runsS
     /** Only Auto Scaling and the health checks take a host out of service. */
     public static final Contender NO_TOOL = new Contender("no tool", Optional.empty(), false);
 
-    private static final String BOTO3 =
-            """
+    private static final String BOTO3 = """
             import os, signal, sys, boto3
             signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
             elb = boto3.client("elbv2", region_name=os.environ["AWS_REGION"])

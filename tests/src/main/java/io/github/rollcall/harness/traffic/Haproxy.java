@@ -30,8 +30,7 @@ final class Haproxy implements AutoCloseable {
     private static final Path UNPACKED = Servers.unpacked("haproxy-whole");
 
     /** The timeouts are long, so that a busy machine causes no failure. */
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             global
               nbthread 1
               maxconn 400

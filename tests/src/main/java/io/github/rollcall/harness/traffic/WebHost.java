@@ -51,12 +51,14 @@ final class WebHost implements AutoCloseable {
         instance = aws.group(groupName).instance(id).on(metadata);
         serverCommand =
                 contender.runsServer() ? Optional.of(new ServerCommand(server, SERVER_RESTART)) : Optional.empty();
-        command = contender.daemon().map(tool -> tool.aws(aws.url())
-                .args(serverCommand.map(ServerCommand::arguments).orElse(new String[0]))
-                .on(metadata)
-                .env("TARGET_GROUP", groupName)
-                .env("INVOCATION_ID", invocation)
-                .env("HOST_ID", id));
+        command = contender
+                .daemon()
+                .map(tool -> tool.aws(aws.url())
+                        .args(serverCommand.map(ServerCommand::arguments).orElse(new String[0]))
+                        .on(metadata)
+                        .env("TARGET_GROUP", groupName)
+                        .env("INVOCATION_ID", invocation)
+                        .env("HOST_ID", id));
         daemon = command.map(ToolCommand::start);
     }
 

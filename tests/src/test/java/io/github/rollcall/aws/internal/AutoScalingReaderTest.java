@@ -50,8 +50,9 @@ class AutoScalingReaderTest {
         List<String> ids = IntStream.range(0, count).mapToObj(n -> "i-" + n).toList();
 
         assertThat(reader.memberships(ids)).extracting(Membership::instance).isEqualTo(ids);
-        assertThat(requests).hasSize(calls).allSatisfy(request -> assertThat(request.instanceIds())
-                .hasSizeBetween(1, 50));
+        assertThat(requests)
+                .hasSize(calls)
+                .allSatisfy(request -> assertThat(request.instanceIds()).hasSizeBetween(1, 50));
     }
 
     @ParameterizedTest

@@ -57,11 +57,14 @@ class AwsChecksTest {
             return Checklist.run(check, list -> {
                 var unused = MetadataChecks.instance(list, identity);
                 Fact<AwsClients> account = AwsChecks.account(list, options.clients(identity.metadata()));
-                list.add("probe", account, aws -> Permission.of(ACTION)
-                        .probe(
-                                () -> aws.client(ElasticLoadBalancingClient.builder())
-                                        .describeInstanceHealth(r -> r.loadBalancerName("web")),
-                                "InvalidInstance"));
+                list.add(
+                        "probe",
+                        account,
+                        aws -> Permission.of(ACTION)
+                                .probe(
+                                        () -> aws.client(ElasticLoadBalancingClient.builder())
+                                                .describeInstanceHealth(r -> r.loadBalancerName("web")),
+                                        "InvalidInstance"));
                 list.add("dry run", account, aws -> Ec2DryRun.probe(aws, aws.region(), "DescribeVpcs"));
             });
         }

@@ -15,11 +15,7 @@ class IgnoredLinesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '>',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '>', quoteCharacter = '`', textBlock = """
             unit values   > Failed to parse resource value, ignoring: 9 # secret
             unit values   > Invalid memory limit 'secret', ignoring: Invalid argument
             unit values   > Unknown key 'Foo' in section [Service], ignoring.
@@ -40,12 +36,9 @@ class IgnoredLinesTest {
 
     @Test
     void otherMessagesCauseNoWarning() {
-        assertThat(
-                        rows(
-                                """
+        assertThat(rows("""
                         /other.service:4: Unknown key 'Foo' in section [Service], ignoring.
                         /app.service:2: Unit uses MemoryLimit=; please use MemoryMax= instead.
-                        """))
-                .isEmpty();
+                        """)).isEmpty();
     }
 }

@@ -202,9 +202,7 @@ class UnitMistakesTest implements Systemd {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # linger, state, main PID, ExecStart=,                 ExecStop=,                     order,  remedy
             30s, active,   0, /usr/bin/docker compose up -d,       /usr/bin/docker compose down,  Wants,  'containers, add Before=etcd-presence.service'
             30s, active,   0, /bin/true,                           docker-compose -f a.yml stop,  Wants,  'containers, add Before='
@@ -559,9 +557,7 @@ class UnitMistakesTest implements Systemd {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # socket,   state,    wants the service, wants our unit
             app.socket, enabled,  '',                app.service
             app.socket, static,   multi-user.target, app.service
@@ -588,9 +584,7 @@ class UnitMistakesTest implements Systemd {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # unit,             state,  trigger,    Restart=,   warnings
             elb-presence,       loaded, app.socket, no,         1
             elb-presence,       loaded, app.socket, on-failure, 1

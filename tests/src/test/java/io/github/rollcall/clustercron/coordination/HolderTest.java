@@ -32,9 +32,12 @@ class HolderTest {
                     .filter(key -> key.getKey().matches("/clustercron/[^.].*"))
                     .map(key -> key.getValue().getAsString())
                     .toList();
-            assertThat(claims).as("%s", format).isNotEmpty().allSatisfy(claim -> assertThat(
-                            List.of(Holder.details(claim)).toString())
-                    .matches("\\[by, i-\\w+, started, 20[-\\d]+T[:.\\d]+Z]"));
+            assertThat(claims)
+                    .as("%s", format)
+                    .isNotEmpty()
+                    .allSatisfy(
+                            claim -> assertThat(List.of(Holder.details(claim)).toString())
+                                    .matches("\\[by, i-\\w+, started, 20[-\\d]+T[:.\\d]+Z]"));
         }
     }
 

@@ -71,8 +71,8 @@ class RunRulesTest {
     }
 
     private <T> T scripted(Class<T> type) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
                     if (method.getReturnType().isInterface()) {
                         return scripted(method.getReturnType());
                     }

@@ -205,8 +205,8 @@ class SlotCampaignTest {
 
         /** Delays each request of a node, and counts it as a step. */
         private <T> T observed(Class<T> type, Object target, Node node) {
-            return type.cast(
-                    Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+            return type.cast(Proxy.newProxyInstance(
+                    type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
                         Class<?> returned = method.getReturnType();
                         if (returned.isInterface()) {
                             return observed(returned, method.invoke(target, arguments), node);

@@ -16,9 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Compares the announced service shop/api with one other container, which is not selected. */
 class PortReuseRulesTest {
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # api's address, setting and port; the other's address, setting, port, project, service and target group; a warning
             0.0.0.0,  '',          32768, 0.0.0.0,   '',          32769, shop,  admin, admin, true
             0.0.0.0,  0,           32768, 10.0.1.7,  '',          32769, other, api,   api-2, true

@@ -72,8 +72,7 @@ class ComposePreviewTest {
     @Tag("compose-faults")
     void theSettingsOfTheImageAndOfTheServiceAreMerged() throws IOException {
         Files.writeString(Files.createDirectory(folder.resolve("a$b")).resolve("key"), "");
-        assertPreviewed(
-                """
+        assertPreviewed("""
                 services:
                   api:
                     image: %1$s
@@ -90,8 +89,7 @@ class ComposePreviewTest {
                 volumes: {named: {}}
                 secrets: {key: {file: '%2$s/a$$b/key'}}
                 configs: {site: {file: '%2$s/a$$b/key'}}
-                """
-                        .formatted(IMAGE, folder));
+                """.formatted(IMAGE, folder));
     }
 
     @Test
@@ -137,13 +135,10 @@ class ComposePreviewTest {
         Files.writeString(site.resolve(".env"), "SOURCE=./default\n");
         Files.writeString(site.resolve("live.env"), "SOURCE=./live\n");
         Files.writeString(site.resolve("base.yaml"), "services: {base: {image: '" + IMAGE + "'}}");
-        Files.writeString(
-                site.resolve("deploy/compose.yaml"),
-                """
+        Files.writeString(site.resolve("deploy/compose.yaml"), """
                 include: [%1$s/base.yaml]
                 services: {api: {extends: {file: %1$s/base.yaml, service: base}, volumes: ['${SOURCE:-.}:/uploads']}}
-                """
-                        .formatted(site));
+                """.formatted(site));
         List<String> files = List.of(site + "/deploy/../deploy/compose.yaml");
 
         for (Optional<String> directory : List.of(Optional.<String>empty(), Optional.of(site + "/"))) {

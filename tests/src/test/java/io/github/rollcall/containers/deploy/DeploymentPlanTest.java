@@ -25,15 +25,14 @@ class DeploymentPlanTest {
 
     static void assertSentences(List<Objection> actual, String expected) {
         List<String> parts = expected == null ? List.of() : List.of(expected.split(" & ", -1));
-        assertThat(actual).zipSatisfy(parts, (objection, part) -> assertThat(objection.sentence())
-                .contains(part));
+        assertThat(actual)
+                .zipSatisfy(
+                        parts,
+                        (objection, part) -> assertThat(objection.sentence()).contains(part));
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             api                           | api                          |                     |
             api                           | api admin                    |                     |
             api invalid                   | api                          |                     |
@@ -102,10 +101,7 @@ class DeploymentPlanTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             api a.yaml            | api a.yaml         |                                           |
             api compose.yaml docker-compose.override.yml | api |                                   |
             api /new1/compose.yml | api                |                                           |
@@ -129,10 +125,7 @@ class DeploymentPlanTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             READY                   | {}                          |            | 1
             READY, STOPPED, CREATED | {}                          |            | 1
             STOPPED, CREATED        | {}                          |            | 1
@@ -161,8 +154,7 @@ class DeploymentPlanTest {
 
     @Test
     void hooksAndOneOffServicesAreSkippedJobs() throws IOException {
-        String settings =
-                """
+        String settings = """
                 {"pre_stop": [], "post_start": [], "depends_on": {
                   "db": {"condition": "service_healthy"}, "migrate": {"condition": "service_completed_successfully"}}}
                 """;

@@ -23,10 +23,7 @@ class HandoverRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             api                  | api=IN_SERVICE                      |       | CLEAR   |
             api                  | api=unverified                      |       | CLEAR   |
             api                  | api=IN_SERVICE, api=INITIAL         |       | PENDING | i-1:21202 is INITIAL
@@ -51,10 +48,7 @@ class HandoverRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             api=IN_SERVICE admin=OUT_OF_SERVICE       | api admin            | admin
             api admin=UNUSED, api admin=INITIAL       | api admin            | admin
             api admin=UNUSED, api admin=IN_SERVICE    | api admin            |
@@ -69,10 +63,7 @@ class HandoverRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             api=DRAINING, api      | api=IN_SERVICE | CLEAR   |
             api, api=IN_SERVICE    | api            | PENDING | is not deregistered yet
             api=OUT_OF_SERVICE     | api            | PENDING | is not deregistered yet
@@ -92,10 +83,7 @@ class HandoverRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             api=IN_SERVICE, api=IN_SERVICE         | CLEAR   |
             api=IN_SERVICE renamed, api=IN_SERVICE | PENDING | is not deregistered yet
             api=DRAINING renamed, api=IN_SERVICE   | CLEAR   |
@@ -106,10 +94,7 @@ class HandoverRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             api=IN_SERVICE          | api=IN_SERVICE      | CLEAR   |
             api=IN_SERVICE          | admin=IN_SERVICE    | CLEAR   |
             api=unverified          | api=unverified      | CLEAR   |

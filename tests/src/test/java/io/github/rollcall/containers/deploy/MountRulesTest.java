@@ -12,10 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests which changes of mounts and of the project's folder are refused. A volume such as #a is anonymous. */
 class MountRulesTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             volume:#a:/data       | volume:#b:/data       | false | refusal: empty anonymous volume at /data
             volume:#a:/data       | volume:#b:/data       | true  | refusal: empty anonymous volume at /data
             volume:db:/data       | volume:#b:/data       | true  | refusal: its data is in the volume db
@@ -41,10 +38,7 @@ class MountRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             /a /a/d/c.yaml | /a/d /a/d/c.yaml |                     | refusal: folder /a, and the new replicas would have /a/d
             /a /b/c.yaml   | /b /b/c.yaml     |                     | refusal: --project-directory
             /a/b /a/c.yaml | /c/d /c/d/c.yaml |                     | refusal: --project-directory
@@ -59,10 +53,7 @@ class MountRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             bind:/a/d:/data    | bind:/b/d:/data    |                     | refusal: Then give --project-directory /b
             bind:/a/d:/data    | bind:/b/d:/data    | --project-directory |
             bind:/a/d:/data:ro | bind:/b/d:/data:ro |                     |
@@ -79,10 +70,7 @@ class MountRulesTest {
 
     /** The old replica has no process on this host, so none of its mounts is found. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             7 | current/data:/data       |     |                     | refusal: mount at /data now leads to
             7 | current/missing/db:/data |     |                     | refusal: r2/missing/db, which was not found
             7 | current:/app             |     |                     | refusal: current lead to the service's data

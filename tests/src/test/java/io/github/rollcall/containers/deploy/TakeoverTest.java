@@ -55,10 +55,7 @@ class TakeoverTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             elb     | 21100       | 21100       | refusal: share the host port 21100, and elb/us-east-1/web has the whole host
             elb     | 21100       | 21200-21299 | refusal: 21100 closes with the old replicas, and elb/us-east-1/web has the whole host
             elb     | 21100       | 21101       | refusal: #if-a-deployment-is-refused
@@ -78,11 +75,7 @@ class TakeoverTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             'HostConfig': {'NetworkMode': 'container:ID'}                         | false | refusal: would stay in the network namespace
             'HostConfig': {'PidMode': 'container:ID'}                             | false | refusal: would be killed
             'HostConfig': {'PidMode': 'container:0123456789ab'}                   | false | refusal: would be killed
@@ -109,11 +102,7 @@ class TakeoverTest {
 
     /** The old replica has 10.0.2.5, fd00::5 and 02:42:0a:00:02:05 on the network lan. If it is fixed, so is its first address. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             fixed   | 1 | true  | 'networks': {'a': {'ipv4_address': '10.0.2.5'}}           | refusal: share the address 10.0.2.5 on the network lan
             dynamic | 1 | false | 'networks': {'a': {'ipv4_address': '10.0.2.5'}}           | refusal: share the address 10.0.2.5
             dynamic | 1 | true  | 'networks': {'a': {'ipv6_address': 'FD00:0::5'}}          | refusal: share the address fd00::5

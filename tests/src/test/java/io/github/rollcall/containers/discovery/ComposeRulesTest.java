@@ -151,11 +151,7 @@ class ComposeRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             rollcall.80.announce:alb/us-east-1/x/multiple | ``  | write NAME=VALUE
             rollcall.service: db                          | ``  | write NAME=VALUE
             rollcall.8080.service                         | db  | 8080 is the port on the host; use the container's port, 80

@@ -58,11 +58,7 @@ class PublicationRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             rollcall.announce     | alb/us-east-1/x/multiple         | several ports (443, 80, 9000); use the label rollcall.PORT.announce
             rollcall.81.announce  | alb/us-east-1/x/multiple         | port 81 is not published
             rollcall.81.announce  | elb/us-east-1/x/multiple         | port 81 is not published

@@ -209,9 +209,7 @@ class HostTrafficTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # targets,  CoreDNS, protocol, options,                  seconds
             '',         false,   HTTP,     --leave-on spot,          0
             '',         true,    HTTP,     --leave-on spot,          30

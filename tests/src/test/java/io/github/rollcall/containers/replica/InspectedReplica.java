@@ -18,13 +18,11 @@ import java.util.Set;
 public final class InspectedReplica {
     public static final String ID = "0123456789abcdef";
 
-    private final ObjectNode inspected = json(
-            """
+    private final ObjectNode inspected = json("""
             {'Id': '%s', 'Name': '/shop-api-1', 'State': {'Status': 'running'},
              'Config': {'ExposedPorts': {'80/tcp': {}}, 'Labels': {'com.docker.compose.service': 'api'}},
              'HostConfig': {}, 'NetworkSettings': {'Networks': {'lan': {'IPAddress': '10.0.2.5'}}}}
-            """
-                    .formatted(ID));
+            """.formatted(ID));
 
     public static ObjectNode json(String text) {
         try {

@@ -11,15 +11,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MountTableTest {
-    private static final MountTable HOST = MountTable.parse(
-            """
+    private static final MountTable HOST = MountTable.parse("""
             30 32 8:2 /@srv /srv rw - btrfs /dev/sda2 rw
             32 1 8:1 / / rw shared:1 - ext4 /dev/sda1 rw
             33 32 8:3 / /mnt/my\\040disk rw - ext4 /dev/sda3 rw
             34 33 8:4 / /mnt/my\\040disk rw - ext4 /dev/sda4 rw
             """);
-    private static final MountTable CONTAINER = MountTable.parse(
-            """
+    private static final MountTable CONTAINER = MountTable.parse("""
             90 80 0:50 / / rw - overlay overlay rw
             91 90 8:1 /opt/r1/data /data rw - ext4 /dev/sda1 rw
             92 90 8:2 /@srv/shared /shared rw - btrfs /dev/sda2 rw

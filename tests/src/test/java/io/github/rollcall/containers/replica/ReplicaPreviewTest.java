@@ -15,13 +15,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the preview without Docker. {@code ComposePreviewTest} compares it with real replicas. */
 class ReplicaPreviewTest {
-    private static final String IMAGE =
-            """
+    private static final String IMAGE = """
             {'Config': {'Labels': {'rollcall.80.announce': 'alb/us-east-1/image/multiple'}, 'ExposedPorts': {'80/tcp': {}},
              'Volumes': {'/data': {}, '/cache': {}}, 'Healthcheck': {'Test': ['CMD', 'true']}}}
             """;
-    private static final String MODEL =
-            """
+    private static final String MODEL = """
             {'name': 'shop', 'services': {'api': {%s}}, 'networks': {'default': {'name': 'lan'}},
              'volumes': {'data': {'name': 'shop_data'}}, 'secrets': {'key': {'file': '/key'}, 'token': {'environment': 'A'}},
              'configs': {'site': {'file': '/site.conf'}}}
@@ -37,11 +35,7 @@ class ReplicaPreviewTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             'networks': {'default': null}                                          | image |
             'ports': [{'target': 80, 'published': '21200-21299'}]                  | image |
             'ports': [{'target': 80, 'published': '21100'}]                        | image | 21100
@@ -100,8 +94,7 @@ class ReplicaPreviewTest {
 
     @Test
     void theMountsOfTheServiceReplaceTheVolumesOfItsImage() {
-        Replica replica = preview(
-                """
+        Replica replica = preview("""
                 'tmpfs': ['/cache:size=1m'], 'secrets': [{'source': 'key'}, {'source': 'token'}],
                 'configs': [{'source': 'site', 'target': '/etc/site'}],
                 'volumes': [{'type': 'volume', 'source': 'data', 'target': '/data/'}, {'type': 'bind', 'source': '//a/./', 'target': '/b'}]
@@ -122,10 +115,7 @@ class ReplicaPreviewTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                      | ''           | '' |    | /a   | ''
             d/c.yaml | e.yaml       | '' |    | /a/d | /a/d/c.yaml
             d/c.yaml | ''           | '' | .. | /    | /a/d/c.yaml

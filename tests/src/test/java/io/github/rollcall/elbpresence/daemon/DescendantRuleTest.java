@@ -70,9 +70,7 @@ class DescendantRuleTest {
 
     /** A process is written as its ID, its parent's ID, and what it did with SIGTERM in the list and does now. A star marks a request. */
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # set-up,                       processes,                                       since the exit, only last for, only last, due
             a signal may be on its way,     2 1 CAUGHT CAUGHT,                               4999, 0,    false, ''
             an orphaned server,             2 1 CAUGHT CAUGHT,                               5000, 0,    false, 2

@@ -144,8 +144,10 @@ class PresenceDaemonTest {
 
         assertThat(monitor.notReadyBecause()).isNull();
         assertThat(monitor.status().subjects().get(0).members().get(0).wanted()).isTrue();
-        assertThat(monitor.status().notices()).singleElement().satisfies(notice -> assertThat(notice.text())
-                .contains("until 2026-01-01T00:11:30Z", "tg/api must keep 1 of 2"));
+        assertThat(monitor.status().notices())
+                .singleElement()
+                .satisfies(notice ->
+                        assertThat(notice.text()).contains("until 2026-01-01T00:11:30Z", "tg/api must keep 1 of 2"));
 
         aws.targetGroup("api").passHealthChecks("i-peer");
         time.sleep(ofSeconds(33));

@@ -33,8 +33,7 @@ class SupervisedCommandTest {
     private static final String STUBBORN =
             "trap 'echo term >> signals' TERM; echo $$ > pid; while :; do sleep 0.05; done";
 
-    private static final String FORKING_SERVER =
-            """
+    private static final String FORKING_SERVER = """
             import os, socketserver, time
             server = os.getpid()
             class Slow(socketserver.BaseRequestHandler):

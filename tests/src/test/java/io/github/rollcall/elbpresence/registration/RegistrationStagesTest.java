@@ -77,9 +77,7 @@ class RegistrationStagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # script, seconds, settled, refused, kind of the failure
             0:ABSENT 1:IN_SERVICE,   3,   true,  false,
             0:ABSENT 1:UNUSED,       3,   true,  false,
@@ -106,10 +104,7 @@ class RegistrationStagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             0:ABSENT 1:IN_SERVICE           | 5   | state=IN_SERVICE after=
             0:ABSENT 1:IN_SERVICE 20:ABSENT | 100 | removed by another client
             0:ABSENT                        | 60  | not visible yet

@@ -61,9 +61,7 @@ class TargetRouteTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # last health, error of the deregistration, outcome
             none,       missing, NeverRegistered
             IN_SERVICE, missing, Drained
@@ -90,10 +88,7 @@ class TargetRouteTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # trigger  | script                | timeout | outcome         | from | to
             STOP       | 0:DRAINING 30:ABSENT  | 120     | Drained         | 30   | 50
             STOP       | 0:DRAINING 30:missing | 120     | Drained         | 30   | 50

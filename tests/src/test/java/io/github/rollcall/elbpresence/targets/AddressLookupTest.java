@@ -17,9 +17,7 @@ class AddressLookupTest {
     private String error;
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # errors, one per 30 seconds,         for a hook, gives up
             down down down,                       true,       false
             down down down down,                  true,       true

@@ -25,9 +25,7 @@ class StopRuleTest {
 
     /** The column "limit" is the unit's stop timeout, and "150s" says whether a Network Load Balancer gets its default linger. */
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # role,          manager, limit, soft,    turns,   drain, linger, soft wait, 150s,  turns, after the extension
             RUNS_COMMAND,    other,      ,      DEFAULT, DEFAULT, ,      ,       5s,        false, false,
             RUNS_COMMAND,    systemd,    90s,   DEFAULT, DEFAULT, ,      ,       30s,       false, false,
@@ -87,9 +85,7 @@ class StopRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # SYSTEMD_EXEC_PID, session, parent, started by systemd
             42, 7,  sh,      true
             41, 42, systemd, false

@@ -10,10 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DroppedTargetsTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # ELB_NAME and TARGET_GROUP before the edit, both after it, and the result
             blue | ''       | green | ''         | elb/blue
             web  | ''       | ''    | web        | elb/web

@@ -154,8 +154,9 @@ class RetentionTest {
 
     private void prune(Retention retention, Backup verified) {
         Histories histories = new HistoryReader(store).read();
-        histories.of(verified).ifPresent(history -> retention
-                .expired(histories, history, verified)
-                .forEach(store::delete));
+        histories
+                .of(verified)
+                .ifPresent(history ->
+                        retention.expired(histories, history, verified).forEach(store::delete));
     }
 }

@@ -296,8 +296,7 @@ class S3BackupStoreTest {
     private String page(String name, boolean truncated) {
         return """
                 <ListBucketResult><Name>%s</Name><IsTruncated>%s</IsTruncated><NextContinuationToken>next</NextContinuationToken>
-                <Contents><Key>etcd/%s</Key><Size>3</Size></Contents></ListBucketResult>"""
-                .formatted(bucket, truncated, name);
+                <Contents><Key>etcd/%s</Key><Size>3</Size></Contents></ListBucketResult>""".formatted(bucket, truncated, name);
     }
 
     private static byte[] snapshotBytes(int size) {

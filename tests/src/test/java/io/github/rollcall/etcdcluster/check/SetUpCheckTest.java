@@ -185,10 +185,7 @@ class SetUpCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ''                                                        | warning | has no launch hook and no termination hook
             LAUNCHING:ABANDON                                         | warning | has no termination hook
             TERMINATING:CONTINUE                                      | warning | has no launch hook, so
@@ -226,10 +223,7 @@ class SetUpCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             EC2         | ok      | ''
             ELB         | warning | see docs/etcd-aws-cluster-runbook.md#troubleshooting
             EBS,ELB     | warning | see docs/etcd-aws-cluster-runbook.md#troubleshooting
@@ -240,12 +234,10 @@ class SetUpCheckTest {
                 .map(one -> "<member><InstanceId>" + one.id
                         + "</InstanceId><LifecycleState>InService</LifecycleState></member>")
                 .collect(Collectors.joining());
-        String groups =
-                """
+        String groups = """
                 <AutoScalingGroups><member><AutoScalingGroupName>%s</AutoScalingGroupName>
                 <DesiredCapacity>2</DesiredCapacity><HealthCheckType>%s</HealthCheckType>
-                <Instances>%s</Instances></member></AutoScalingGroups>"""
-                        .formatted(lab.group, type, instances);
+                <Instances>%s</Instances></member></AutoScalingGroups>""".formatted(lab.group, type, instances);
         iam.answer("autoscaling:DescribeAutoScalingGroups", request -> RefreshingGroup.response(request, groups));
 
         for (InProcess unit : List.of(check(), check("--watch"))) {
@@ -308,8 +300,9 @@ class SetUpCheckTest {
             List<Node> nodes = lost.nodes();
             lost.replace(nodes.get(1));
             Node replacement = lost.replace(nodes.get(2));
-            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> lost.serving()
-                    .isEmpty());
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> lost.serving().isEmpty());
 
             for (InProcess tool : List.of(
                     nodes.get(0).tool(),
@@ -320,8 +313,9 @@ class SetUpCheckTest {
                         CheckReport.of(tool.args("--check", "--json").run());
 
                 assertThat(report.checks()).noneMatch(row -> row.remedy().contains("start etcd"));
-                assertThat(report.with("failed")).isNotEmpty().allMatch(row -> row.remedy()
-                        .contains("etcd-recovery.md"));
+                assertThat(report.with("failed"))
+                        .isNotEmpty()
+                        .allMatch(row -> row.remedy().contains("etcd-recovery.md"));
             }
         }
     }

@@ -130,7 +130,8 @@ class ForcedStartRulesTest extends ClusterScene {
 
     private void warnsAndDecides(Verdict verdict) {
         decides(verdict);
-        assertThat(EtcdVariables.conflicts(view(A))).singleElement().satisfies(warning -> assertThat(warning.detail())
-                .contains(VARIABLE));
+        assertThat(EtcdVariables.conflicts(view(A)))
+                .singleElement()
+                .satisfies(warning -> assertThat(warning.detail()).contains(VARIABLE));
     }
 }

@@ -115,10 +115,7 @@ class LineageRulesTest {
 
     /** The result is the chosen object, or the objects that a refusal names. */
     @ParameterizedTest(name = "{1}: {0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             1 g=a@us h=1; 2 g=a@us h=2               | a@us | 1
             1 g=a@us h=1; 2 g=a@us h=1               | a@us | refused 0 1
             1 g=a h=1; 2 g=b h=2                     | a@us | 0
@@ -182,10 +179,7 @@ class LineageRulesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             1 g=a@us h=1; 2 g=b@us h=2                             | 1 2
             1 g=a@us h=1; 2 g=b@eu h=2 from=0                      | 2
             1 g=a@us h=1 seen=2; 2 g=b@us h=2 from=0               | 1 2
@@ -211,10 +205,7 @@ class LineageRulesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             1; 2 g=a@us h=1 upgraded           | a@us
             1; 2 g=a@us h=1                    |
             1; 2 g=a h=1                       |
@@ -230,10 +221,7 @@ class LineageRulesTest {
     }
 
     @ParameterizedTest(name = "{1}: {0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             1 g=a h=1; 2 g=a h=2; 3 g=b h=3        | d | 1 2 | false
             1 g=a h=1; 2 g=b h=2 from=0; 3 g=c h=3 | d | 1 2 | false
             1 g=a h=1; 2 g=b h=2; 3 g=c h=3 from=1 | b | 1 2 | false
@@ -251,10 +239,7 @@ class LineageRulesTest {
 
     /** The last two columns are the cluster that is backed up, and what its backup records. */
     @ParameterizedTest(name = "{1}: {0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             1 g=a h=1 r=50 m=1:x keep=p         | 1 g=a@us r=50           | 1 g=a@us h=1 m=1:x keep=p
             1 g=a@us h=1 r=50 m=1:x             | 1 g=a r=50 m=2:y        | 1 g=a@us h=1 m=2:y
             1 g=a h=1 r=50 keep=p               | 1 g=a r=49              | 1 g=a h=2 keep=p
@@ -288,10 +273,7 @@ class LineageRulesTest {
 
     /** The last object is the new backup. */
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             1 g=a@us h=1; 1 g=a@us h=1                                     | ''
             1 g=a@us h=1; 2 g=a@us h=1                                     | ''
             1 g=b@us h=1; 2 g=a@us h=2                                     | 1
@@ -315,10 +297,7 @@ class LineageRulesTest {
 
     /** The last object is the new backup. The result is the objects that its warning names. */
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             1 g=a h=1; 1 g=a h=1; 2 g=a h=2 r=2                 | 1
             1 g=a h=1 m=1:x; 2 g=a h=2 r=900 m=2:y              | 0
             1 g=a h=1 m=1:x; 1 g=a h=2 r=900 m=1:y              | 0
@@ -373,10 +352,7 @@ class LineageRulesTest {
 
     /** The last column has the number of backups in each history. */
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             1; 1; 1 h=1                                                           | 3
             1 h=1; 1; 1 h=2; 1                                                    | 2 2
             1 h=1; 1 h=1; 1 h=2; 1 h=2; 1 h=2; 1 h=2; 1 h=2; 1 h=2; 1 h=2; 1 h=2  | 2 8

@@ -65,10 +65,11 @@ class EtcdPathsTest {
                 ? new DataDirectory(true, 1, 1, DataDirectory.NO_DATA.membersOnDisk(), false)
                 : DataDirectory.NO_DATA;
 
-        assertThat(EtcdPaths.dataProblems(folder, wal, data)).singleElement().satisfies(problem -> assertThat(
-                        problem.remedy())
-                .contains(owned + " exists and belongs to etcd's user")
-                .endsWith(end));
+        assertThat(EtcdPaths.dataProblems(folder, wal, data))
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.remedy())
+                        .contains(owned + " exists and belongs to etcd's user")
+                        .endsWith(end));
     }
 
     @ParameterizedTest
@@ -99,10 +100,7 @@ class EtcdPathsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             4 | ''                         | OTHER=1                       | 0 | 0
             4 | default                    | OTHER=1                       | 0 | 0
             5 | stdout,systemd/journal     | OTHER=1                       | 0 | 0

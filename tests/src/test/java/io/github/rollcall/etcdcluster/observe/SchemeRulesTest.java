@@ -21,10 +21,7 @@ class SchemeRulesTest extends ClusterScene {
     private static final String CERTIFICATES = "ETCD_CERT_FILE=a ETCD_PEER_CERT_FILE=a";
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # settings                                  | data        | responding members     | result
                                                         |             |                        | http http
             ETCD_CERT_FILE=a                            |             |                        | https http

@@ -127,8 +127,10 @@ class RestoreHistoryTest {
             assertExit(renamed.tool(node, "--restore", key, "--wait", "0s").run(), 75, "still responds");
 
             first.kill();
-            Moto.shared().scaling.deleteAutoScalingGroup(r -> r.autoScalingGroupName(lab.group.group)
-                    .forceDelete(true));
+            Moto.shared()
+                    .scaling
+                    .deleteAutoScalingGroup(
+                            r -> r.autoScalingGroupName(lab.group.group).forceDelete(true));
             renamed.start(List.of(node), "--restore", "latest");
             renamed.assertEveryMemberHas("/data/a");
             assertThat(renamed.tool(node, "--backup").run().err())

@@ -43,8 +43,7 @@ class BrokenSettingsTest {
      * The columns are the mistake, the exit code with data, the exit code without data, and a text in the member's log. The tool
      * leaves etcd's own variables to etcd, which can still refuse them.
      */
-    private static final String TABLE =
-            """
+    private static final String TABLE = """
             ETCD_CLIENT_SCHEME=htps                           | 64 | 64 | --client-scheme
             ETCD_CLIENT_CERT_AUTH=ture                        | 0  | 0  |
             ETCD_TRUSTED_CA_FILE=/missing                     | 0  | 0  |

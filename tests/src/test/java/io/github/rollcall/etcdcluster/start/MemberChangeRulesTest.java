@@ -68,8 +68,9 @@ class MemberChangeRulesTest extends ClusterScene {
     }
 
     private void assertFails(int exit, ThrowingCallable change) {
-        assertThatThrownBy(change).isInstanceOfSatisfying(RollcallException.class, e -> assertThat(e.exit())
-                .isEqualTo(exit));
+        assertThatThrownBy(change)
+                .isInstanceOfSatisfying(
+                        RollcallException.class, e -> assertThat(e.exit()).isEqualTo(exit));
     }
 
     @Test

@@ -213,9 +213,10 @@ public final class RefreshingGroup implements AutoCloseable {
 
     private void awaitCompletion(List<Node> nodes, String completion) {
         for (Watcher watcher : nodes.stream().map(watchers::get).toList()) {
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(watcher.hooks.completions())
-                    .as("%s", watcher)
-                    .contains(completion));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(watcher.hooks.completions())
+                            .as("%s", watcher)
+                            .contains(completion));
         }
     }
 

@@ -54,9 +54,10 @@ class WatchHealthTest {
 
             nodes.get(1).kill();
             await().pollInterval(POLL).until(() -> watcher.metric(TOLERATED) == -2);
-            await().pollInterval(POLL).untilAsserted(() -> assertThat(members(watcher))
-                    .containsEntry(nodes.get(0).id, "error no quorum")
-                    .containsEntry(nodes.get(1).id, "error unreachable"));
+            await().pollInterval(POLL)
+                    .untilAsserted(() -> assertThat(members(watcher))
+                            .containsEntry(nodes.get(0).id, "error no quorum")
+                            .containsEntry(nodes.get(1).id, "error unreachable"));
             assertThat(watcher.aws.calls("DescribeAutoScalingInstances with member.2"))
                     .as("the zones are looked up once")
                     .isEqualTo(1);

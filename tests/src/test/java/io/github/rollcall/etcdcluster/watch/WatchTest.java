@@ -393,7 +393,6 @@ class WatchTest {
         return """
                 <DescribeAutoScalingGroupsResponse><DescribeAutoScalingGroupsResult><AutoScalingGroups><member>
                 <AutoScalingGroupName>%s</AutoScalingGroupName><DesiredCapacity>0</DesiredCapacity><Instances>%s</Instances>
-                </member></AutoScalingGroups></DescribeAutoScalingGroupsResult></DescribeAutoScalingGroupsResponse>"""
-                .formatted(name, instances);
+                </member></AutoScalingGroups></DescribeAutoScalingGroupsResult></DescribeAutoScalingGroupsResponse>""".formatted(name, instances);
     }
 }

@@ -29,8 +29,7 @@ final class AcceptanceRun {
      * The estimate uses the hourly prices of us-east-1. Four instances at $0.0104 and 32 GB of gp3 at $0.08 per month run for 75 minutes.
      * The load balancer at $0.0225, at most one capacity unit at $0.008 and two addresses at $0.005 count for 2 hours. The sum is $0.14.
      */
-    private static final String PLAN =
-            """
+    private static final String PLAN = """
             Account:  %s (%s)
             Region:   %s
             Creates:  the stack %s in the default VPC: a public Application Load Balancer,

@@ -255,9 +255,9 @@ class AcceptanceRunTest {
     }
 
     private static void createStack(String name, String tagKey, Instant tagValue) {
-        stacks.createStack(
-                r -> r.stackName(name).templateBody("{\"Resources\":{}}").tags(tag -> tag.key(tagKey)
-                        .value(tagValue.toString())));
+        stacks.createStack(r -> r.stackName(name)
+                .templateBody("{\"Resources\":{}}")
+                .tags(tag -> tag.key(tagKey).value(tagValue.toString())));
     }
 
     private static List<String> stackNames() {

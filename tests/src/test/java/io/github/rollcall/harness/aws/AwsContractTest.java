@@ -149,8 +149,10 @@ class AwsContractTest {
     void missingLoadBalancersHaveTheirOwnErrorCodes() {
         String missing = account.name + "-missing";
         failsWith("TargetGroupNotFound", "", () -> account.elb().describeTargetGroups(r -> r.names(missing)));
-        failsWith("LoadBalancerNotFound", "", () -> ClassicLoadBalancer.named(account.clients, missing)
-                .health());
+        failsWith(
+                "LoadBalancerNotFound",
+                "",
+                () -> ClassicLoadBalancer.named(account.clients, missing).health());
     }
 
     @Test
@@ -168,15 +170,21 @@ class AwsContractTest {
     @Test
     void aHookWithoutAWaitingInstanceHasNoActiveAction() {
         String token = UUID.randomUUID().toString();
-        failsWith("ValidationError", "No active Lifecycle Action", () -> account.scaling()
-                .completeLifecycleAction(r -> r.autoScalingGroupName(account.name)
-                        .lifecycleHookName(ContractAccount.HOOK)
-                        .lifecycleActionToken(token)
-                        .lifecycleActionResult("CONTINUE")));
-        failsWith("ValidationError", "No active Lifecycle Action", () -> account.scaling()
-                .recordLifecycleActionHeartbeat(r -> r.autoScalingGroupName(account.name)
-                        .lifecycleHookName(ContractAccount.HOOK)
-                        .instanceId(NO_INSTANCE)));
+        failsWith(
+                "ValidationError",
+                "No active Lifecycle Action",
+                () -> account.scaling()
+                        .completeLifecycleAction(r -> r.autoScalingGroupName(account.name)
+                                .lifecycleHookName(ContractAccount.HOOK)
+                                .lifecycleActionToken(token)
+                                .lifecycleActionResult("CONTINUE")));
+        failsWith(
+                "ValidationError",
+                "No active Lifecycle Action",
+                () -> account.scaling()
+                        .recordLifecycleActionHeartbeat(r -> r.autoScalingGroupName(account.name)
+                                .lifecycleHookName(ContractAccount.HOOK)
+                                .instanceId(NO_INSTANCE)));
         assertThat(account.scaling()
                         .describeLifecycleHooks(r -> r.autoScalingGroupName(account.name))
                         .lifecycleHooks())

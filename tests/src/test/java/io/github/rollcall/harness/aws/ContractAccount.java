@@ -79,14 +79,17 @@ final class ContractAccount {
     }
 
     private void createZone() {
-        Runnable tagging = () -> run.setUp.route53().changeTagsForResource(r -> r.resourceType("hostedzone")
-                .resourceId(zoneId)
-                .addTags(tag -> tag.key(TAG).value(run.tagValue)));
+        Runnable tagging = () -> run.setUp
+                .route53()
+                .changeTagsForResource(r -> r.resourceType("hostedzone")
+                        .resourceId(zoneId)
+                        .addTags(tag -> tag.key(TAG).value(run.tagValue)));
         run.create("private hosted zone " + domain, tagging, () -> {
             zoneId = run.setUp
                     .route53()
-                    .createHostedZone(r -> r.name(domain).callerReference(name).vpc(vpc -> vpc.vpcId(subnet.vpcId())
-                            .vpcRegion(clients.region())))
+                    .createHostedZone(r -> r.name(domain)
+                            .callerReference(name)
+                            .vpc(vpc -> vpc.vpcId(subnet.vpcId()).vpcRegion(clients.region())))
                     .hostedZone()
                     .id()
                     .replace("/hostedzone/", "");
@@ -96,21 +99,25 @@ final class ContractAccount {
 
     private void createScalingGroup() {
         run.create("launch template " + name, () -> {
-            run.setUp.ec2().createLaunchTemplate(r -> r.launchTemplateName(name)
-                    .launchTemplateData(data -> data.imageId(IMAGE).instanceType(DefaultSubnets.INSTANCE_TYPE))
-                    .tagSpecifications(tags -> tags.resourceType(ResourceType.LAUNCH_TEMPLATE)
-                            .tags(tag -> tag.key(TAG).value(run.tagValue))));
+            run.setUp
+                    .ec2()
+                    .createLaunchTemplate(r -> r.launchTemplateName(name)
+                            .launchTemplateData(data -> data.imageId(IMAGE).instanceType(DefaultSubnets.INSTANCE_TYPE))
+                            .tagSpecifications(tags -> tags.resourceType(ResourceType.LAUNCH_TEMPLATE)
+                                    .tags(tag -> tag.key(TAG).value(run.tagValue))));
             return run.cleaner.launchTemplate(name);
         });
         run.create("Auto Scaling group " + name + " of size 0", () -> {
-            run.setUp.scaling().createAutoScalingGroup(r -> r.autoScalingGroupName(name)
-                    .minSize(0)
-                    .maxSize(0)
-                    .vpcZoneIdentifier(subnet.subnetId())
-                    .launchTemplate(template -> template.launchTemplateName(name))
-                    .lifecycleHookSpecificationList(
-                            hook -> hook.lifecycleHookName(HOOK).lifecycleTransition(ScalingGroup.TERMINATING))
-                    .tags(tag -> tag.key(TAG).value(run.tagValue).propagateAtLaunch(false)));
+            run.setUp
+                    .scaling()
+                    .createAutoScalingGroup(r -> r.autoScalingGroupName(name)
+                            .minSize(0)
+                            .maxSize(0)
+                            .vpcZoneIdentifier(subnet.subnetId())
+                            .launchTemplate(template -> template.launchTemplateName(name))
+                            .lifecycleHookSpecificationList(
+                                    hook -> hook.lifecycleHookName(HOOK).lifecycleTransition(ScalingGroup.TERMINATING))
+                            .tags(tag -> tag.key(TAG).value(run.tagValue).propagateAtLaunch(false)));
             return run.cleaner.scalingGroup(name);
         });
     }

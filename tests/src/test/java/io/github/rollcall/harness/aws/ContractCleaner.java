@@ -95,16 +95,19 @@ final class ContractCleaner {
     }
 
     Resource scalingGroup(String name) {
-        return new Resource("Auto Scaling group " + name, () -> aws.scaling()
-                .deleteAutoScalingGroup(r -> r.autoScalingGroupName(name)));
+        return new Resource(
+                "Auto Scaling group " + name,
+                () -> aws.scaling().deleteAutoScalingGroup(r -> r.autoScalingGroupName(name)));
     }
 
     private Stream<Candidate> scalingGroups() {
         return aws.scaling().describeAutoScalingGroupsPaginator().autoScalingGroups().stream()
                 .filter(group -> group.autoScalingGroupName().startsWith(PREFIX))
-                .map(group -> new Candidate(scalingGroup(group.autoScalingGroupName()), () -> group.tags().stream()
-                        .filter(tag -> tag.key().equals(TAG))
-                        .map(tag -> tag.value())));
+                .map(group -> new Candidate(
+                        scalingGroup(group.autoScalingGroupName()),
+                        () -> group.tags().stream()
+                                .filter(tag -> tag.key().equals(TAG))
+                                .map(tag -> tag.value())));
     }
 
     Resource launchTemplate(String name) {
@@ -115,8 +118,9 @@ final class ContractCleaner {
     private Stream<Candidate> launchTemplates() {
         return aws.ec2().describeLaunchTemplatesPaginator().launchTemplates().stream()
                 .filter(template -> template.launchTemplateName().startsWith(PREFIX))
-                .map(template ->
-                        new Candidate(launchTemplate(template.launchTemplateName()), () -> template.tags().stream()
+                .map(template -> new Candidate(
+                        launchTemplate(template.launchTemplateName()),
+                        () -> template.tags().stream()
                                 .filter(tag -> tag.key().equals(TAG))
                                 .map(tag -> tag.value())));
     }
@@ -127,9 +131,10 @@ final class ContractCleaner {
                     .listResourceRecordSets(r -> r.hostedZoneId(id))
                     .resourceRecordSets()) {
                 if (set.type() == RRType.A) {
-                    aws.route53().changeResourceRecordSets(r -> r.hostedZoneId(id)
-                            .changeBatch(b ->
-                                    b.changes(c -> c.action(ChangeAction.DELETE).resourceRecordSet(set))));
+                    aws.route53()
+                            .changeResourceRecordSets(r -> r.hostedZoneId(id)
+                                    .changeBatch(b -> b.changes(
+                                            c -> c.action(ChangeAction.DELETE).resourceRecordSet(set))));
                 }
             }
             aws.route53().deleteHostedZone(r -> r.id(id));
@@ -140,14 +145,17 @@ final class ContractCleaner {
         return aws.route53().listHostedZonesPaginator().hostedZones().stream()
                 .filter(zone -> zone.name().startsWith(PREFIX))
                 .map(zone -> zone.id().replace("/hostedzone/", ""))
-                .map(id -> new Candidate(zone(id), () -> aws
-                        .route53()
-                        .listTagsForResource(r -> r.resourceType("hostedzone").resourceId(id))
-                        .resourceTagSet()
-                        .tags()
-                        .stream()
-                        .filter(tag -> tag.key().equals(TAG))
-                        .map(tag -> tag.value())));
+                .map(id -> new Candidate(
+                        zone(id),
+                        () -> aws
+                                .route53()
+                                .listTagsForResource(
+                                        r -> r.resourceType("hostedzone").resourceId(id))
+                                .resourceTagSet()
+                                .tags()
+                                .stream()
+                                .filter(tag -> tag.key().equals(TAG))
+                                .map(tag -> tag.value())));
     }
 
     Resource targetGroup(String name, String arn) {
@@ -157,9 +165,10 @@ final class ContractCleaner {
     private Stream<Candidate> targetGroups() {
         return aws.elb().describeTargetGroupsPaginator().targetGroups().stream()
                 .filter(group -> group.targetGroupName().startsWith(PREFIX))
-                .map(
-                        group ->
-                                new Candidate(targetGroup(group.targetGroupName(), group.targetGroupArn()), () -> aws
+                .map(group ->
+                        new Candidate(
+                                targetGroup(group.targetGroupName(), group.targetGroupArn()),
+                                () -> aws
                                         .elb()
                                         .describeTags(r -> r.resourceArns(group.targetGroupArn()))
                                         .tagDescriptions()
@@ -190,7 +199,8 @@ final class ContractCleaner {
                 // Other stores than S3 may ignore the prefix in the request.
                 .filter(name -> name.startsWith(PREFIX))
                 .map(name -> new Candidate(
-                        bucket(name), () -> aws.s3().getBucketTagging(r -> r.bucket(name)).tagSet().stream()
+                        bucket(name),
+                        () -> aws.s3().getBucketTagging(r -> r.bucket(name)).tagSet().stream()
                                 .filter(tag -> tag.key().equals(TAG))
                                 .map(tag -> tag.value())));
     }

@@ -86,10 +86,7 @@ class ContractCleanupTest {
     void theGroupIsInAZoneThatOffersItsInstanceType() {
         try (AwsProxy ec2 = AwsProxy.before(moto);
                 ContractRun run = ContractRun.inStandIn(moto.url(), ec2.url())) {
-            ec2.answer(
-                    "DescribeInstanceTypeOfferings",
-                    AwsProxy.ALWAYS,
-                    """
+            ec2.answer("DescribeInstanceTypeOfferings", AwsProxy.ALWAYS, """
                     <DescribeInstanceTypeOfferingsResponse><instanceTypeOfferingSet>
                     <item><location>us-east-1c</location></item>
                     </instanceTypeOfferingSet></DescribeInstanceTypeOfferingsResponse>""");

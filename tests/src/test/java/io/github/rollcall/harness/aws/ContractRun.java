@@ -103,8 +103,9 @@ public final class ContractRun implements AutoCloseable {
     /** Creates an empty bucket, and returns its name. */
     public String createBucket() {
         String region = clients.region();
-        Runnable tagging = () -> setUp.s3().putBucketTagging(r -> r.bucket(name)
-                .tagging(tags -> tags.tagSet(tag -> tag.key(TAG).value(tagValue))));
+        Runnable tagging = () -> setUp.s3()
+                .putBucketTagging(r -> r.bucket(name)
+                        .tagging(tags -> tags.tagSet(tag -> tag.key(TAG).value(tagValue))));
         create("bucket " + name, tagging, () -> {
             setUp.s3().createBucket(request -> {
                 request.bucket(name);

@@ -49,7 +49,8 @@ final class FleetDaemons implements AutoCloseable {
     @Override
     public void close() {
         started.forEach(FleetAccess.Daemon::stop);
-        fleet.require("elb-presence has stopped", () -> started.stream()
-                .allMatch(daemon -> daemon.exitCode().isPresent()));
+        fleet.require(
+                "elb-presence has stopped",
+                () -> started.stream().allMatch(daemon -> daemon.exitCode().isPresent()));
     }
 }

@@ -91,8 +91,9 @@ final class FleetMeasurements {
         });
         fleet.sleep(GRACE_PERIOD);
         fleet.restore(ids);
-        boolean isAttached =
-                fleet.await(REACTION, () -> scaling
+        boolean isAttached = fleet.await(
+                REACTION,
+                () -> scaling
                         .describeLoadBalancerTargetGroups(r -> r.autoScalingGroupName(fleet.group))
                         .loadBalancerTargetGroups()
                         .stream()
@@ -140,8 +141,10 @@ final class FleetMeasurements {
     private Result blockHealthChecks(String id) {
         fleet.restore(List.of(id));
         fleet.resetHealth(id);
-        fleet.access.ec2().modifyInstanceAttribute(r -> r.instanceId(id)
-                .groups(fleet.access.stack().closedSecurityGroup()));
+        fleet.access
+                .ec2()
+                .modifyInstanceAttribute(
+                        r -> r.instanceId(id).groups(fleet.access.stack().closedSecurityGroup()));
         long start = fleet.timeline.nanoTime();
         boolean isMarked =
                 fleet.await(Duration.ofMinutes(10), () -> fleet.healthStatus(id).equals("Unhealthy"));

@@ -124,22 +124,27 @@ final class FleetStack {
         String template = template();
         observations.progress(
                 "creating stack " + run.name + ", which takes about 5 minutes; its deadline is " + deadline);
-        String id = run.createNamed(resource(run.name), () -> stacks.createStack(r -> r.stackName(run.name)
-                        .clientRequestToken(run.name)
-                        .templateBody(template)
-                        .capabilities(Capability.CAPABILITY_IAM)
-                        .onFailure(OnFailure.DELETE)
-                        .timeoutInMinutes(15)
-                        .tags(tag -> tag.key(DEADLINE_TAG).value(deadline.toString()))
-                        .parameters(
-                                parameter("Vpc", subnets.get(0).vpcId()),
-                                parameter(
-                                        "Subnets",
-                                        subnets.stream().map(Subnet::subnetId).collect(Collectors.joining(","))),
-                                parameter("InstanceType", DefaultSubnets.INSTANCE_TYPE),
-                                parameter("Deadline", deadline.toString().replace("Z", "")),
-                                parameter("Token", token)))
-                .stackId());
+        String id = run.createNamed(
+                resource(run.name),
+                () -> stacks.createStack(r -> r.stackName(run.name)
+                                .clientRequestToken(run.name)
+                                .templateBody(template)
+                                .capabilities(Capability.CAPABILITY_IAM)
+                                .onFailure(OnFailure.DELETE)
+                                .timeoutInMinutes(15)
+                                .tags(tag -> tag.key(DEADLINE_TAG).value(deadline.toString()))
+                                .parameters(
+                                        parameter("Vpc", subnets.get(0).vpcId()),
+                                        parameter(
+                                                "Subnets",
+                                                subnets.stream()
+                                                        .map(Subnet::subnetId)
+                                                        .collect(Collectors.joining(","))),
+                                        parameter("InstanceType", DefaultSubnets.INSTANCE_TYPE),
+                                        parameter(
+                                                "Deadline", deadline.toString().replace("Z", "")),
+                                        parameter("Token", token)))
+                        .stackId());
         // After a failure, the stack is deleted, and only its ID finds it.
         Stack stack = awaitUntil(id, status -> status != StackStatus.CREATE_IN_PROGRESS)
                 .filter(found -> found.stackStatus() == StackStatus.CREATE_COMPLETE)

@@ -63,8 +63,9 @@ final class FleetTraffic implements AutoCloseable {
     /** Waits until each instance has responded to a new request. */
     void requireResponses(List<String> ids) {
         long start = fleet.timeline.nanoTime();
-        fleet.require("the instances respond through port 80 of the load balancer", () -> ids.stream()
-                .allMatch(id -> firstServedBy(id, start).isPresent()));
+        fleet.require(
+                "the instances respond through port 80 of the load balancer",
+                () -> ids.stream().allMatch(id -> firstServedBy(id, start).isPresent()));
     }
 
     @Override

@@ -74,14 +74,16 @@ final class MeasuredFleet {
     }
 
     void register(String id) {
-        access.elb().registerTargets(r -> r.targetGroupArn(access.stack().targetGroupArn())
-                .targets(t -> t.id(id)));
+        access.elb()
+                .registerTargets(
+                        r -> r.targetGroupArn(access.stack().targetGroupArn()).targets(t -> t.id(id)));
         observations.note("registered " + id);
     }
 
     void deregister(String id) {
-        access.elb().deregisterTargets(r -> r.targetGroupArn(access.stack().targetGroupArn())
-                .targets(t -> t.id(id)));
+        access.elb()
+                .deregisterTargets(
+                        r -> r.targetGroupArn(access.stack().targetGroupArn()).targets(t -> t.id(id)));
         observations.note("deregistered " + id);
     }
 

@@ -62,8 +62,9 @@ final class RestartTrial {
             traffic.requireResponses(ids);
             long start = fleet.timeline.nanoTime();
             Map<String, Exit> exits = restart(old, daemons);
-            fleet.require("the restarted hosts are healthy", () -> fleet.targetStates(ids).values().stream()
-                    .allMatch("healthy"::equals));
+            fleet.require(
+                    "the restarted hosts are healthy",
+                    () -> fleet.targetStates(ids).values().stream().allMatch("healthy"::equals));
             traffic.requireResponses(ids);
             Duration time = fleet.timeline.since(start);
             // A request that hangs must be counted too.

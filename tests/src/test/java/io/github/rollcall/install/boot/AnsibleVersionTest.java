@@ -16,8 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Lets Ansible report another version. The play has no version of Rollcall, so it always stops before it reaches a host. */
 @Tag(Tier.SLOW)
 class AnsibleVersionTest {
-    private static final String PLAYBOOK =
-            """
+    private static final String PLAYBOOK = """
             import sys, ansible.release
             ansible.release.__version__ = sys.argv.pop(1)
             from ansible.cli.playbook import main

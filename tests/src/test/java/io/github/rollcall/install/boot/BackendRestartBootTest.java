@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 @Order(1)
 @Tag(Tier.LONG)
 class BackendRestartBootTest extends TurnScene {
-    static final String APP =
-            """
+    static final String APP = """
             [Unit]
             Before=nginx.service
             [Service]
@@ -80,8 +79,11 @@ class BackendRestartBootTest extends TurnScene {
         Client client = new Client();
 
         onBoth("systemd-run sh -c '" + command + "'");
-        hosts.get(0).guest().eventually("a host is off", () -> hosts.stream()
-                .anyMatch(host -> host.guest().isOff()));
+        hosts.get(0)
+                .guest()
+                .eventually(
+                        "a host is off",
+                        () -> hosts.stream().anyMatch(host -> host.guest().isOff()));
         for (Host host : hosts.get(0).guest().isOff() ? hosts : List.of(hosts.get(1), hosts.get(0))) {
             host.guest().awaitOff();
             Thread.sleep(Duration.ofSeconds(90).toMillis());
@@ -144,8 +146,11 @@ class BackendRestartBootTest extends TurnScene {
     }
 
     private void awaitNewRuns(String service, List<String> before) {
-        hosts.get(0).guest().eventually(service + " has restarted on both hosts", () -> runsOf(service).stream()
-                .noneMatch(run -> before.contains(run) || run.startsWith("0@")));
+        hosts.get(0)
+                .guest()
+                .eventually(
+                        service + " has restarted on both hosts",
+                        () -> runsOf(service).stream().noneMatch(run -> before.contains(run) || run.startsWith("0@")));
     }
 
     private void awaitBackends() {

@@ -46,8 +46,7 @@ class CheckUnitBootTest extends BootScene {
     private static final String DROP_IN = "/etc/systemd/system/elb-presence@.service.d/own.conf";
 
     /** Replaces the tool, and records what its process sees. */
-    private static final String PROBE =
-            """
+    private static final String PROBE = """
             #!/bin/sh
             exec >"$STATE_DIRECTORY/log" 2>&1
             env | grep -E '^(PASSWORD|URL|HOST|STATE_DIRECTORY|RUNTIME_DIRECTORY)=' | sort
@@ -56,8 +55,7 @@ class CheckUnitBootTest extends BootScene {
             ls /mnt /media /var/log; touch /srv/file /etc/file || true
             """;
 
-    private static final String SANDBOX =
-            """
+    private static final String SANDBOX = """
             [Service]
             Type=oneshot
             RemainAfterExit=yes
@@ -236,16 +234,14 @@ class CheckUnitBootTest extends BootScene {
     }
 
     private void namesEachPathThatEtcdCannotWrite() {
-        guest.sh(
-                """
+        guest.sh("""
                 systemctl stop etcd-in-group; mkdir /data; cp -a /var/lib/etcd /data/etcd
                 printf 'ETCD_DATA_DIR=/data/etcd\\nETCD_LOGGER=zap\\nETCD_LOG_OUTPUTS=/var/log/etcd.log\\n' >> /etc/default/etcd-in-group
                 """);
         softly.assertThat(
                         guest.run("etcd-aws-cluster --check-unit etcd-in-group").out())
                 .contains("ReadWritePaths=/data/etcd", "ReadWritePaths=/var/log/etcd.log");
-        guest.sh(
-                """
+        guest.sh("""
                 install -o etcd -m 640 /dev/null /var/log/etcd.log
                 cd /etc/systemd/system; mkdir -p etcd-in-group.service.d
                 printf '[Service]\\nReadWritePaths=/data/etcd\\nReadWritePaths=/var/log/etcd.log\\n' > etcd-in-group.service.d/paths.conf
@@ -258,8 +254,7 @@ class CheckUnitBootTest extends BootScene {
     }
 
     private void reportsMistakesThatSystemdAccepts() {
-        guest.sh(
-                """
+        guest.sh("""
                 cd /etc/systemd/system; mkdir clustercron@slip.service.d clustercron@slip.timer.d
                 echo 'Environment="CLUSTERCRON_FLEET=asg self"' > clustercron@slip.service.d/override.conf
                 printf '[Timer]\\nOnCalendar=0 6 * * *\\n' > clustercron@slip.timer.d/override.conf
@@ -276,8 +271,7 @@ class CheckUnitBootTest extends BootScene {
         expect(misspelled, "followed service", "failed", "ngnix.service, which does not exist");
         expect(misspelled, "command", "failed", "exited with 64");
 
-        guest.sh(
-                """
+        guest.sh("""
                 cd /etc/systemd/system/clustercron@slip.timer.d
                 printf '[Timer]\\nOnCalendar=2099-01-01\\n' > override.conf; sed -i '1a OnCalendar=' override.conf
                 systemctl enable --now clustercron@slip.timer
@@ -289,8 +283,7 @@ class CheckUnitBootTest extends BootScene {
     }
 
     private void warnsIfOnlyASocketStartsTheService() {
-        guest.sh(
-                """
+        guest.sh("""
                 cd /etc/systemd/system
                 printf '[Socket]\\nListenStream=/run/lazy.sock\\n[Install]\\nWantedBy=sockets.target\\n' > lazy.socket
                 printf '[Unit]\\nRequires=lazy.socket\\n[Service]\\nExecStart=sleep infinity\\n' > lazy.service
@@ -308,8 +301,7 @@ class CheckUnitBootTest extends BootScene {
     }
 
     private void readsTheStopSignalOfADropIn() {
-        guest.sh(
-                """
+        guest.sh("""
                 cd /etc/systemd/system; mkdir server-with-presence.service.d
                 cat > server-with-presence.service.d/own.conf <<END
                 [Service]

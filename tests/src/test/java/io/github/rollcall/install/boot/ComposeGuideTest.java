@@ -36,8 +36,7 @@ class ComposeGuideTest extends ComposeScene {
 
         // A user without root can deploy, although root has created the lock's file.
         old = fleet.balancer().registered();
-        host.sh(
-                """
+        host.sh("""
                 useradd --create-home --groups docker deployer; cp compose.yaml ~deployer
                 su deployer -c "cd && etcd-presence deploy api --overlap 5s"
                 """);
@@ -93,17 +92,13 @@ class ComposeGuideTest extends ComposeScene {
 
     private void startWithoutRollcall(List<Guest> hosts, List<String> ids) {
         hosts.forEach(host -> guide.save(host, "name: shop", "compose.yaml"));
-        onAll(
-                hosts,
-                """
+        onAll(hosts, """
                 sed -i -E 's/[0-9]+-[0-9]+:80/3000:80/; /deploy:|replicas:|labels:|announce/d' compose.yaml
                 docker compose up --detach --wait
                 """);
-        onWorkstation(
-                """
+        onWorkstation("""
                 arn=$(aws elbv2 describe-target-groups --names api --query 'TargetGroups[0].TargetGroupArn' --output text)
                 aws elbv2 register-targets --target-group-arn "$arn" --targets Id=%s,Port=3000 Id=%s,Port=3000
-                """
-                        .formatted(ids.get(0), ids.get(1)));
+                """.formatted(ids.get(0), ids.get(1)));
     }
 }

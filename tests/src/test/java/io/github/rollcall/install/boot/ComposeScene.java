@@ -16,8 +16,7 @@ abstract class ComposeScene extends UpgradeScene {
     private static final Path COMPOSE = Servers.cache().resolve("conda/docker-compose");
 
     /** The package provides the units. Its programs are replaced with those that the other tests use, which can be newer. */
-    private static final String INSTALL_DOCKER =
-            """
+    private static final String INSTALL_DOCKER = """
             apt-get update; apt-get install -y docker.io
             systemctl stop docker.socket docker
             for programs in /docker/*/usr/*bin; do cp -r "$programs" /usr; done

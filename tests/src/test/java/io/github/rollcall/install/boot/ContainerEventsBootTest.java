@@ -42,8 +42,9 @@ class ContainerEventsBootTest extends ComposeScene {
         assertThat(daemon()).contains("/opt/etcd-presence-" + ToolRunner.version() + "/");
         onAll(hosts, "sed -i 's|--prefix |&new/|' /etc/default/etcd-presence; " + RESTART);
 
-        first.eventually("the keys with the old prefix have expired", () -> etcd.all("/containers/ip-")
-                .isEmpty());
+        first.eventually(
+                "the keys with the old prefix have expired",
+                () -> etcd.all("/containers/ip-").isEmpty());
         assertThat(etcd.all("/containers/new/")).hasSize(8);
         assertThat(keys.deleted()).isEmpty();
         assertThat(aws.calls("DeregisterTargets")).isZero();
@@ -56,8 +57,7 @@ class ContainerEventsBootTest extends ComposeScene {
 
     /** The shutdown begins after the old process has exited, and before the new one has started. */
     private void rebootDuringARestart() throws Exception {
-        first.sh(
-                """
+        first.sh("""
                 mkdir /run/systemd/system/etcd-presence.service.d
                 printf '[Service]\\nExecStartPre=sleep 1h\\n' > /run/systemd/system/etcd-presence.service.d/slow.conf
                 systemctl daemon-reload; systemctl --no-block restart etcd-presence

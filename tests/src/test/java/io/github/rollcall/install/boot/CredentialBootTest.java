@@ -21,9 +21,7 @@ class CredentialBootTest extends WebScene {
                 .write("/etc/systemd/system/nginx.service", "[Service]\nExecStart=sleep infinity\n")
                 .write("/etc/default/elb-presence-nginx", "ELB_NAME=" + balancer + "\n")
                 .write("/root/key", "[default]\naws_access_key_id=" + KEY + "\naws_secret_access_key=test\n")
-                .write(
-                        "/etc/systemd/system/" + UNIT + ".service.d/key.conf",
-                        """
+                .write("/etc/systemd/system/" + UNIT + ".service.d/key.conf", """
                         [Service]
                         LoadCredential=aws:/root/key
                         Environment=AWS_SHARED_CREDENTIALS_FILE=%d/aws

@@ -20,8 +20,7 @@ class EtcdClusterGuideTest extends GuideScene {
     private static final List<String> CLIENT_FILES = List.of("ca.pem", "client.pem", "client.key");
 
     /** The guests' image has no AWS CLI. This command makes the same request, to which the role's policy applies. */
-    static final String S3_DOWNLOAD =
-            """
+    static final String S3_DOWNLOAD = """
             #!/bin/sh
             [ "$1 $2" = "s3 cp" ] || exit 64
             exec curl -fsS --aws-sigv4 aws:amz:us-east-1:s3 -u ASIAROLLCALLTEST:test -o "$4" "$AWS_ENDPOINT_URL/${3#s3://}"
@@ -41,9 +40,10 @@ class EtcdClusterGuideTest extends GuideScene {
         guide.save(workstation, "#!/bin/sh", "setup.sh");
         guide.run(workstation, "set-desired-capacity");
         List<Instance> founders = fleet.inService();
-        assertThat(founders).hasSize(3).allSatisfy(founder -> assertThat(
-                        founder.lifecycle().completions())
-                .containsExactly("join CONTINUE"));
+        assertThat(founders)
+                .hasSize(3)
+                .allSatisfy(
+                        founder -> assertThat(founder.lifecycle().completions()).containsExactly("join CONTINUE"));
         Guest node = founders.get(0).guest();
         followDns(client, zone, founders);
         guide.run(node, "--check-unit");
@@ -107,9 +107,11 @@ class EtcdClusterGuideTest extends GuideScene {
     private void followDns(Guest client, String zone, List<Instance> nodes) {
         Set<String> expected =
                 nodes.stream().map(node -> node.guest().address()).collect(Collectors.toSet());
-        nodes.get(0).guest().eventually(DNS_NAME + " has the addresses " + expected, () -> Set.copyOf(
-                        moto.addresses(zone, DNS_NAME))
-                .equals(expected));
+        nodes.get(0)
+                .guest()
+                .eventually(
+                        DNS_NAME + " has the addresses " + expected,
+                        () -> Set.copyOf(moto.addresses(zone, DNS_NAME)).equals(expected));
         client.sh("printf '%s " + DNS_NAME + "\\n' " + String.join(" ", moto.addresses(zone, DNS_NAME))
                 + " > /etc/hosts");
     }

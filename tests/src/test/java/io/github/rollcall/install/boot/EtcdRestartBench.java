@@ -22,8 +22,7 @@ class EtcdRestartBench extends GuideScene {
     private static final String VARIABLES = "set -a; . /etc/default/etcd-in-group; ";
 
     /** Appends the time of each acknowledged write to a file. */
-    private static final String WRITER =
-            """
+    private static final String WRITER = """
             #!/bin/sh
             export ETCDCTL_ENDPOINTS=$1
             while sleep 0.1; do
@@ -31,8 +30,7 @@ class EtcdRestartBench extends GuideScene {
             done
             """;
 
-    private static final String STATIC_SETTINGS =
-            """
+    private static final String STATIC_SETTINGS = """
             grep -E '^ETCD_.*(FILE|AUTH)=' /etc/default/etcd-in-group > /etc/default/static
             cat >> /etc/default/static <<EOF
             ETCD_NAME=%1$s
@@ -72,9 +70,12 @@ class EtcdRestartBench extends GuideScene {
     }
 
     private void followTheGuide() throws Exception {
-        open("etcd-cluster.md", "etcd", guest -> guest.program("/usr/local/bin/aws", EtcdClusterGuideTest.S3_DOWNLOAD)
-                .program("/usr/local/bin/writer", WRITER)
-                .unsetEnv("AWS_METADATA_SERVICE_TIMEOUT"));
+        open(
+                "etcd-cluster.md",
+                "etcd",
+                guest -> guest.program("/usr/local/bin/aws", EtcdClusterGuideTest.S3_DOWNLOAD)
+                        .program("/usr/local/bin/writer", WRITER)
+                        .unsetEnv("AWS_METADATA_SERVICE_TIMEOUT"));
         release("etcd-aws-cluster", "lbmanager");
         guide.with("ZONE_ID", moto.zone("etcd.example.com"));
         grantThePolicy();

@@ -28,8 +28,7 @@ class EtcdRunbooksTest extends GuideScene {
             "head -c 100000 /dev/zero | tr '\\0' x | etcdctl --command-timeout 1m put ";
 
     /** The image has the commands and the units already, so this script does only the rest of the installer's work. */
-    private static final String INSTALLER =
-            """
+    private static final String INSTALLER = """
             id etcd || useradd --system etcd
             systemctl daemon-reload
             while [ $# -gt 0 ]; do
@@ -39,8 +38,7 @@ class EtcdRunbooksTest extends GuideScene {
             """;
 
     /** This etcd has a default quota of 1 MiB instead of 2 GiB. */
-    private static final String ETCD =
-            """
+    private static final String ETCD = """
             #!/bin/sh
             export ETCD_QUOTA_BACKEND_BYTES=${ETCD_QUOTA_BACKEND_BYTES:-1048576}
             exec /opt/etcd/usr/bin/etcd
@@ -229,8 +227,10 @@ class EtcdRunbooksTest extends GuideScene {
 
     private void awaitAddresses(List<Guest> guests) {
         Set<String> addresses = guests.stream().map(Guest::address).collect(Collectors.toSet());
-        guests.get(0).eventually(DNS_NAME + " has " + addresses, () -> Set.copyOf(moto.addresses(zone, DNS_NAME))
-                .equals(addresses));
+        guests.get(0)
+                .eventually(
+                        DNS_NAME + " has " + addresses,
+                        () -> Set.copyOf(moto.addresses(zone, DNS_NAME)).equals(addresses));
     }
 
     private void awaitHealth(String command) {

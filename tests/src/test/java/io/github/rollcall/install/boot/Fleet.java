@@ -122,9 +122,10 @@ final class Fleet implements AutoCloseable {
                 .loadBalancers()
                 .get(0)
                 .loadBalancerArn();
-        moto.elbv2.createListener(
-                r -> r.loadBalancerArn(front).protocol("HTTP").port(80).defaultActions(action -> action.type("forward")
-                        .targetGroupArn(targetGroup)));
+        moto.elbv2.createListener(r -> r.loadBalancerArn(front)
+                .protocol("HTTP")
+                .port(80)
+                .defaultActions(action -> action.type("forward").targetGroupArn(targetGroup)));
     }
 
     private String subnet(String network, String range, String zone) {
@@ -287,9 +288,10 @@ final class Fleet implements AutoCloseable {
     List<Instance> inService() throws Exception {
         List<Instance> instances = instances();
         for (Instance instance : instances) {
-            instance.guest().eventually("the launch hook is completed", () -> instance.lifecycle()
-                    .state()
-                    .equals("InService"));
+            instance.guest()
+                    .eventually(
+                            "the launch hook is completed",
+                            () -> instance.lifecycle().state().equals("InService"));
         }
         return instances;
     }

@@ -34,8 +34,7 @@ final class Guest implements Guide.Machine, AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(Long.getLong("rollcall.guest.minutes", 10));
 
     /** Of the kernel's settings, the guest can change only those of its own network namespace. */
-    private static final String BOOT =
-            """
+    private static final String BOOT = """
             set -e
             image=$1 folder=$2
             shift 2
@@ -75,8 +74,7 @@ final class Guest implements Guide.Machine, AutoCloseable {
             """;
 
     /** The link goes down when the network stops, so a unit that is stopped too late cannot reach AWS. */
-    private static final String NETWORK =
-            """
+    private static final String NETWORK = """
             [Unit]
             DefaultDependencies=no
             Wants=network.target
@@ -124,9 +122,7 @@ final class Guest implements Guide.Machine, AutoCloseable {
         write("/etc/dpkg/dpkg.cfg.d/test", "force-unsafe-io\n");
         write("/etc/systemd/system/link.service", NETWORK.formatted(address));
         write("/etc/systemd/system/sysinit.target.d/link.conf", "[Unit]\nWants=link.service\nAfter=link.service\n");
-        write(
-                "/etc/cloud/cloud.cfg.d/99-test.cfg",
-                """
+        write("/etc/cloud/cloud.cfg.d/99-test.cfg", """
                 datasource_list: [NoCloud]
                 network: {config: disabled}
                 apt: {preserve_sources_list: true}

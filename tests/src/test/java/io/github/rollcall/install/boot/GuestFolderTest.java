@@ -15,8 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 class GuestFolderTest {
     /** Runs its arguments, and uses the folder that they print for an upper layer. */
-    private static final String CONTAINER =
-            """
+    private static final String CONTAINER = """
             mount -t tmpfs none "$0"
             cd "$0"
             mkdir -p lower upper work container volume/rollcall

@@ -22,8 +22,7 @@ class HandoverBootTest extends BootScene {
     private static final String LET_THE_KEYS_EXPIRE = "touch " + MARK;
 
     /** The file /run/hold delays the start. A failure of the unit creates /run/failed. */
-    private static final String DROP_IN =
-            """
+    private static final String DROP_IN = """
             [Unit]
             OnFailure=alert.service
             Wants=backend.service
@@ -158,8 +157,9 @@ class HandoverBootTest extends BootScene {
 
         guest.sh("systemctl --no-block stop app backend");
 
-        guest.eventually("the stop is delayed", () -> guest.sh("systemctl list-units --state deactivating")
-                .contains("Drain of the old keys"));
+        guest.eventually(
+                "the stop is delayed",
+                () -> guest.sh("systemctl list-units --state deactivating").contains("Drain of the old keys"));
         assertThat(guest.sh("systemctl is-active app backend")).isEqualTo("active\nactive\n");
         guest.sh(LET_THE_KEYS_EXPIRE + "; systemctl stop app backend");
         guest.sh("sed -i /wiat/d /etc/default/lbmanager-announce-app; systemctl start " + UNIT);
@@ -181,8 +181,9 @@ class HandoverBootTest extends BootScene {
 
     private void beginHandover() {
         guest.sh("touch /run/hold; systemctl --no-block restart " + UNIT);
-        guest.eventually("the old process has exited", () -> guest.sh("systemctl show --value -p SubState " + UNIT)
-                .equals("start-pre\n"));
+        guest.eventually(
+                "the old process has exited",
+                () -> guest.sh("systemctl show --value -p SubState " + UNIT).equals("start-pre\n"));
     }
 
     private long deletions() {

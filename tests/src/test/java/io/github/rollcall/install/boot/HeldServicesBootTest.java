@@ -107,8 +107,10 @@ class HeldServicesBootTest extends TurnScene {
                 "nginx.service.d/wants.conf",
                 "[Unit]\nWants=failing.service looping.service task.service graceful.service");
         sh("systemctl start task graceful; until [ -e /run/up ]; do sleep 0.2; done; systemctl stop graceful");
-        host.guest().eventually("the task has finished", () -> host.show("task", "SubState")
-                .equals("dead"));
+        host.guest()
+                .eventually(
+                        "the task has finished",
+                        () -> host.show("task", "SubState").equals("dead"));
         sh(": >/run/started");
 
         restart();
@@ -165,9 +167,12 @@ class HeldServicesBootTest extends TurnScene {
 
         assertThat(host.stopBy(restart)).contains("stays registered").doesNotContain("deregistered", WAITING);
         for (String command : List.of(restart, "systemctl stop " + host.service())) {
-            host.guest().eventually("the new daemon has read its health", () -> host.journal()
-                    .replaceFirst("(?s).*\nStopped ", "")
-                    .contains("state=unhealthy"));
+            host.guest()
+                    .eventually(
+                            "the new daemon has read its health",
+                            () -> host.journal()
+                                    .replaceFirst("(?s).*\nStopped ", "")
+                                    .contains("state=unhealthy"));
             assertThat(host.stopBy(command)).contains("deregistered").doesNotContain("no host is healthy", WAITING);
         }
 

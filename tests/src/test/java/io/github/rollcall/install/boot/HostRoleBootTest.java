@@ -222,8 +222,10 @@ class HostRoleBootTest extends HostRoleScene {
         String second = invocations(PRESENCE).get(1);
 
         Run interrupted = start(play(wrong, SERIAL));
-        hosts.get(0).eventually("the wrong port is registered", () -> balancer.registered().stream()
-                .anyMatch(member -> member.endsWith(":" + WRONG_PORT)));
+        hosts.get(0)
+                .eventually(
+                        "the wrong port is registered",
+                        () -> balancer.registered().stream().anyMatch(member -> member.endsWith(":" + WRONG_PORT)));
         assertThat(interrupted.signal("INT").exit()).isNotZero();
 
         for (String play : List.of(play(wrong, SERIAL), play(wrong))) {
@@ -263,10 +265,7 @@ class HostRoleBootTest extends HostRoleScene {
         assertThat(variable(PRESENCE, "A")).containsOnly("2");
 
         String second = invocations(PRESENCE).get(1);
-        succeeds(
-                play(
-                        web("A=2"),
-                        """
+        succeeds(play(web("A=2"), """
                 pre_tasks:
                   - file: {path: /etc/systemd/system/elb-presence@.service.d, state: directory}
                   - copy: {content: "[Service]\\nEnvironment=B=1\\n", dest: /etc/systemd/system/elb-presence@.service.d/own.conf}
@@ -385,8 +384,10 @@ class HostRoleBootTest extends HostRoleScene {
         succeeds(play(units));
         assertThat(first.sh(etcdctl + "member list").lines()).hasSize(3);
         first.sh(etcdctl + "put drill kept");
-        first.eventually("the bucket has a backup", () -> s3.listObjectsV2(r -> r.bucket(bucket)).contents().stream()
-                .anyMatch(object -> object.size() > 4096));
+        first.eventually(
+                "the bucket has a backup",
+                () -> s3.listObjectsV2(r -> r.bucket(bucket)).contents().stream()
+                        .anyMatch(object -> object.size() > 4096));
 
         List<String> members = invocations("etcd-in-group");
         succeeds(play(units, SERIAL), version(NEXT));

@@ -31,8 +31,7 @@ abstract class HostRoleScene extends TurnScene {
     static final String PRESENCE = "elb-presence@nginx";
     static final Path EXAMPLES = ToolRunner.root().resolve("examples/ansible");
 
-    private static final String PREPARE_HOST =
-            """
+    private static final String PREPARE_HOST = """
             useradd --create-home admin
             cp -a /sudo/usr /sudo/etc /
             echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin
@@ -40,8 +39,7 @@ abstract class HostRoleScene extends TurnScene {
             ln -sf /zones/Asia/Tokyo /etc/localtime; test "$(date +%Z)" = JST
             """;
 
-    private static final String SSH =
-            """
+    private static final String SSH = """
             #!/bin/sh
             for command; do :; done
             exec %s setpriv --reuid admin --regid admin --init-groups env -C /home/admin HOME=/home/admin sh -c "$command"
@@ -51,8 +49,7 @@ abstract class HostRoleScene extends TurnScene {
      * Derives the next release from the current one, because a real bundle takes a minute to build. It has the real installer
      * and changed units. Its commands set RELEASE, and run the current version.
      */
-    private static final String NEXT_RELEASE =
-            """
+    private static final String NEXT_RELEASE = """
             current=$1 next=$2
             shift 2
             mkdir v$next; cd v$next
@@ -114,9 +111,10 @@ abstract class HostRoleScene extends TurnScene {
                 .loadBalancers()
                 .get(0)
                 .loadBalancerArn();
-        moto.elbv2.createListener(
-                r -> r.loadBalancerArn(front).protocol("HTTP").port(80).defaultActions(action -> action.type("forward")
-                        .targetGroupArn(moto.arn(group))));
+        moto.elbv2.createListener(r -> r.loadBalancerArn(front)
+                .protocol("HTTP")
+                .port(80)
+                .defaultActions(action -> action.type("forward").targetGroupArn(moto.arn(group))));
     }
 
     /** Boots a host with nginx. */
@@ -165,8 +163,7 @@ abstract class HostRoleScene extends TurnScene {
                       rollcall_host_url: %s/v{{ rollcall_host_version }}
                       rollcall_host_timeout: 400
                       rollcall_host_units:
-                """
-                        .formatted(CURRENT, url)
+                """.formatted(CURRENT, url)
                 + units.indent(8)
                 + String.join("\n", keywords).indent(2);
     }
@@ -219,8 +216,7 @@ abstract class HostRoleScene extends TurnScene {
 
     /** Returns each host's commands, units and settings with their times, and the identity of each process. */
     List<String> state() {
-        return onEachHost(
-                """
+        return onEachHost("""
                 find /usr/local/bin /usr/local/libexec /etc/systemd/system /etc/default ! -type d -printf '%p %l %m %T@\\n' | sort
                 find /etc/systemd/system /etc/default -type f | sort | xargs sha256sum
                 systemctl show -p Id,InvocationID,NeedDaemonReload '*-presence*' 'lbmanager*' 'etcd-*' nginx | sort

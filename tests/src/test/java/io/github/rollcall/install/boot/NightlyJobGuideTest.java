@@ -78,8 +78,7 @@ class NightlyJobGuideTest extends GuideScene {
 
     /** Gives the launch template other user data, and then follows the example that the guide links to. */
     private void mergeWithExistingUserData() throws IOException {
-        String existing =
-                """
+        String existing = """
                 #cloud-config
                 runcmd:
                   - test -e /usr/local/bin/report || echo caf\u00e9 > /run/before-rollcall

@@ -40,9 +40,7 @@ class OtherMethodsBootTest extends WebScene {
         provideJbang();
         String group = moto.targetGroup(TargetTypeEnum.INSTANCE);
         // The guest's mirror has no JDK, so apt finds this machine's JDK as an installed package.
-        guest.write(
-                "/jdk.status",
-                """
+        guest.write("/jdk.status", """
 
                 Package: openjdk-25-jdk-headless
                 Status: install ok installed

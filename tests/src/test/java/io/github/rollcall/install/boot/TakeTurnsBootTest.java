@@ -98,9 +98,12 @@ class TakeTurnsBootTest extends TurnScene {
 
         for (int round = 0; round < 2; round++) {
             assertThat(host.stopBy(restart)).contains("no longer waits for its turn");
-            host.guest().eventually("the new daemon has failed to read", () -> host.guest()
-                    .sh("journalctl -o cat _SYSTEMD_INVOCATION_ID=" + host.show(unit, "InvocationID"))
-                    .contains("server error"));
+            host.guest()
+                    .eventually(
+                            "the new daemon has failed to read",
+                            () -> host.guest()
+                                    .sh("journalctl -o cat _SYSTEMD_INVOCATION_ID=" + host.show(unit, "InvocationID"))
+                                    .contains("server error"));
             assertThat(host.show(unit, "ActiveState"))
                     .as("a roll must not continue with a release whose health is unknown")
                     .isEqualTo("activating");
@@ -112,13 +115,16 @@ class TakeTurnsBootTest extends TurnScene {
         host.awaitWaiting();
         assertThat(host.stopBy("systemctl stop " + service)).contains("no longer waiting");
         assertThat(balancer.registered()).isEmpty();
-        host.guest().eventually("the temporary unit has ended", () -> !host.guest()
-                .sh("systemctl list-units --all")
-                .contains("Watch for a restart"));
+        host.guest()
+                .eventually(
+                        "the temporary unit has ended",
+                        () -> !host.guest().sh("systemctl list-units --all").contains("Watch for a restart"));
 
         host.guest().sh("systemctl --no-block start " + service);
-        host.guest().eventually("the host has registered without a read", () -> !balancer.registered()
-                .isEmpty());
+        host.guest()
+                .eventually(
+                        "the host has registered without a read",
+                        () -> !balancer.registered().isEmpty());
         assertThat(host.show(unit, "ActiveState")).isEqualTo("activating");
     }
 
@@ -137,8 +143,10 @@ class TakeTurnsBootTest extends TurnScene {
 
         aws.heal();
         aws.refuse("DescribeTargetHealth", AwsProxy.ALWAYS);
-        host.guest().eventually("the start has timed out", () -> host.show(SERVER_UNIT, "Result")
-                .equals("timeout"));
+        host.guest()
+                .eventually(
+                        "the start has timed out",
+                        () -> host.show(SERVER_UNIT, "Result").equals("timeout"));
     }
 
     private void restartTogether(Host... hosts) {
@@ -176,8 +184,10 @@ class TakeTurnsBootTest extends TurnScene {
         assertThat(other.stopBy("systemctl stop " + other.service())).doesNotContain(WAITING);
 
         host.guest().sh("systemctl --no-block restart " + host.service());
-        host.guest().eventually("the status names the peer", () -> host.show(host.unit(), "StatusText")
-                .matches(WAITING + ".* until .*must keep 1 of 2.*"));
+        host.guest()
+                .eventually(
+                        "the status names the peer",
+                        () -> host.show(host.unit(), "StatusText").matches(WAITING + ".* until .*must keep 1 of 2.*"));
         host.guest()
                 .sh(
                         "sleep 21; touch /run/slow; systemctl daemon-reload; systemctl daemon-reexec; rm /run/slow; sleep 3");
@@ -196,11 +206,14 @@ class TakeTurnsBootTest extends TurnScene {
 
         host.start();
         host.guest().sh("systemctl --no-block restart " + host.service());
-        host.guest().eventually("the host waits", () -> host.show(host.unit(), "StatusText")
-                .startsWith(WAITING));
+        host.guest()
+                .eventually(
+                        "the host waits",
+                        () -> host.show(host.unit(), "StatusText").startsWith(WAITING));
         host.metadata().spotNotice("terminate", Instant.now().plusSeconds(120));
-        host.guest().eventually("the host is deregistered", () -> balancer.registered()
-                .isEmpty());
+        host.guest()
+                .eventually(
+                        "the host is deregistered", () -> balancer.registered().isEmpty());
         assertThat(host.journal()).doesNotContain("has expired");
 
         other.start();

@@ -44,16 +44,13 @@ class UnitRemediesBootTest extends WebScene {
         provideCommands(guest, Map.of("elb-presence", "ElbPresence"));
         provideScripts(guest);
         guest.program("/server", "#!/bin/sh\nsetsid sleep infinity & echo $! >/run/worker\nexec sleep infinity\n")
-                .write(
-                        "/etc/systemd/system/own.service",
-                        """
+                .write("/etc/systemd/system/own.service", """
                         [Service]
                         ExecStart=/usr/local/bin/elb-presence --take-turns -- /server
                         Environment=ELB_NAME=%s
                         KillMode=none
                         TimeoutStartSec=100ms
-                        """
-                                .formatted(balancer))
+                        """.formatted(balancer))
                 .write(
                         "/etc/systemd/system/own.service.d/a.conf",
                         Files.readString(ToolRunner.root().resolve("examples/drop-ins/server-take-turns.conf")))
@@ -144,9 +141,7 @@ class UnitRemediesBootTest extends WebScene {
                 .write(
                         "/etc/default/etcd-presence",
                         "PRESENCE=--all --host-ip 192.0.2.10 --dns a.test\nLEAVE_ON=none\n")
-                .write(
-                        "/etc/systemd/system/shop.service",
-                        """
+                .write("/etc/systemd/system/shop.service", """
                         [Service]
                         Type=oneshot
                         RemainAfterExit=yes
@@ -244,8 +239,7 @@ class UnitRemediesBootTest extends WebScene {
     void theManualsAdditionsToExistingUserDataRunInOrder() throws IOException {
         String manual = Files.readString(ToolRunner.root().resolve("docs/install-reference.md"));
 
-        guest.bootWith(
-                """
+        guest.bootWith("""
                 MIME-Version: 1.0
                 Content-Type: multipart/mixed; boundary=PART
 
@@ -268,8 +262,7 @@ class UnitRemediesBootTest extends WebScene {
                 #!/bin/sh
                 echo setup >>/run/order
                 --PART--
-                """
-                        .formatted(find("scripts-per-boot", manual), find("filename=[\\w.-]+", manual)));
+                """.formatted(find("scripts-per-boot", manual), find("filename=[\\w.-]+", manual)));
 
         assertThat(guest.sh("cat /run/order")).isEqualTo("boot\nexisting\nsetup\n");
     }

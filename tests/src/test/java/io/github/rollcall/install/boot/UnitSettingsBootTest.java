@@ -19,16 +19,14 @@ class UnitSettingsBootTest extends BootScene {
     private static final List<Unit> UNITS = List.of(FOLLOWER, SERVER, MANAGER, WATCH);
 
     /** SIGTERM kills this program, so a stop also runs the unit's clean-up command. */
-    private static final String RECORDER =
-            """
+    private static final String RECORDER = """
             #!/bin/sh
             IFS='|'
             echo "$*"
             [ "$1" = --deregister-only ] || exec sleep infinity
             """;
 
-    private static final String OLD_SETTINGS =
-            """
+    private static final String OLD_SETTINGS = """
             SERVER=serve "a b" * $HOME ;
             OPTIONS=--drain-timeout 3m 'a b'
             ROLLCALL_WATCH_OPTIONS=--http [::]:1
@@ -134,8 +132,7 @@ class UnitSettingsBootTest extends BootScene {
 
     /** Returns the arguments of each command that a start and a stop run. */
     private List<String> calls(String version, Unit unit, String settings, String dropIn) {
-        return guest.sh(
-                        """
+        return guest.sh("""
                         cd /etc/systemd/system; cp /root/%s/* .; unit=%s.service; mkdir -p $unit.d
                         cat > /etc/default/%s <<'END'
                         %s
@@ -150,8 +147,7 @@ class UnitSettingsBootTest extends BootScene {
                         rm -f /run/calls; systemctl daemon-reload; systemctl start --no-block $unit
                         timeout 120 sh -c 'until [ -s /run/calls ]; do sleep 0.1; done'
                         systemctl stop $unit; cat /run/calls
-                        """
-                                .formatted(version, unit.name(), unit.settingsFile(), settings, dropIn))
+                        """.formatted(version, unit.name(), unit.settingsFile(), settings, dropIn))
                 .lines()
                 .toList();
     }

@@ -50,8 +50,7 @@ class UpgradeBootTest extends UpgradeScene {
 
     /** Turns the instance into a host that has only the last release's Debian package. */
     private static void replaceTheBundleWithThePackage(Guest guest) {
-        guest.sh(
-                """
+        guest.sh("""
                 systemctl disable --now elb-presence@nginx
                 rm -r /opt/elb-presence-* /usr/local/bin/elb-presence /usr/local/libexec/rollcall /etc/needrestart/conf.d/rollcall-*
                 rm -r /etc/systemd/system/elb-presence@* /etc/systemd/system/server-with-presence.service
@@ -59,8 +58,7 @@ class UpgradeBootTest extends UpgradeScene {
                 curl -fsSL -o /root/first.deb https://github.com/%s/releases/download/v%s/elb-presence_%s_%s.deb
                 dpkg -i /root/first.deb
                 systemctl enable --now elb-presence@nginx
-                """
-                        .formatted(GitHubStandIn.REPOSITORY, LAST, LAST, "$(dpkg --print-architecture)"));
+                """.formatted(GitHubStandIn.REPOSITORY, LAST, LAST, "$(dpkg --print-architecture)"));
     }
 
     private void followTheStepsForPackages(Guest guest) throws IOException {

@@ -112,11 +112,13 @@ class WebFaultsTest extends WebScene {
 
         restartNginxAfter("55s");
         guest.sh("kill -KILL " + mainPid("nginx"));
-        guest.eventually("nginx waits for its restart", () -> guest.sh("systemctl show -p SubState nginx")
-                .contains("auto-restart"));
+        guest.eventually(
+                "nginx waits for its restart",
+                () -> guest.sh("systemctl show -p SubState nginx").contains("auto-restart"));
         guest.sh("systemctl stop nginx");
-        guest.eventually("a stop during the delay deregisters", () -> moto.members(balancer)
-                .isEmpty());
+        guest.eventually(
+                "a stop during the delay deregisters",
+                () -> moto.members(balancer).isEmpty());
 
         guest.sh("systemctl start nginx " + UNIT);
         awaitInService();

@@ -106,8 +106,10 @@ class WebGroupGuideTest extends GuideScene {
         assertThat(fleet.lastJournal(scaledIn)).containsSubsequence("tg/web: deregistered", "tg/web: drained");
 
         interrupted.metadata().spotNotice("terminate", Instant.now().plusSeconds(120));
-        interrupted.guest().eventually("the instance is drained", () -> journal(interrupted)
-                .contains("tg/web: drained"));
+        interrupted
+                .guest()
+                .eventually(
+                        "the instance is drained", () -> journal(interrupted).contains("tg/web: drained"));
         assertKillLosesNothing(interrupted, statuses);
         guide.assertFollowedAfter(HOOK_OPTIONS);
     }
@@ -136,10 +138,13 @@ class WebGroupGuideTest extends GuideScene {
 
     /** Creates a group without Rollcall, whose instances are registered with AWS's default deregistration delay. */
     private List<Instance> startServing() throws Exception {
-        open("web-group.md", "web", guest -> guest.program(
-                        INSTALL_NGINX,
-                        "#!/bin/sh -e\napt-get update\napt-get install -y nginx\nsystemctl start nginx\n")
-                .program("/usr/local/bin/sudo", "#!/bin/sh\nexec \"$@\"\n"));
+        open(
+                "web-group.md",
+                "web",
+                guest -> guest.program(
+                                INSTALL_NGINX,
+                                "#!/bin/sh -e\napt-get update\napt-get install -y nginx\nsystemctl start nginx\n")
+                        .program("/usr/local/bin/sudo", "#!/bin/sh\nexec \"$@\"\n"));
         release("elb-presence");
         List<Instance> instances = fleet.resize(2).instances();
         for (Instance instance : instances) {

@@ -40,9 +40,7 @@ class WrappedServerBootTest extends BootScene {
         guest.bind(LaunchedServer.node(), "/opt/node")
                 .bind(LaunchedServer.modules("python3-gunicorn"), "/opt/gunicorn")
                 .bind(LaunchedServer.modules("python3-packaging"), "/opt/packaging")
-                .write(
-                        "/etc/systemd/system/server-with-presence.service.d/app.conf",
-                        """
+                .write("/etc/systemd/system/server-with-presence.service.d/app.conf", """
                         [Service]
                         Environment=PORT=8080 PATH=/opt/node/bin:/usr/bin:/bin PYTHONPATH=/opt/gunicorn:/opt/packaging
                         # The default of this Node.js is a file in the folder into which it was fetched.
@@ -50,15 +48,13 @@ class WrappedServerBootTest extends BootScene {
                         Environment=HOME=%1$s
                         WorkingDirectory=%1$s
                         ExecStartPre=/bin/sh -c 'rm -f cleaned requested; cp -r /srv/app/. .'
-                        """
-                                .formatted(FOLDER))
+                        """.formatted(FOLDER))
                 .boot()
                 .sh("chmod -R a+rX /srv; chmod 755 /usr/local/bin/*");
     }
 
     private void stopsInOrder(LaunchedServer server) {
-        String result = guest.sh(
-                """
+        String result = guest.sh("""
                 cat > /etc/default/server-with-presence <<'END'
                 ELB_NAME=%s
                 LEAVE_ON=none
@@ -72,8 +68,7 @@ class WrappedServerBootTest extends BootScene {
                 timeout 120 sh -c 'until [ -e requested ]; do sleep 0.1; done'
                 systemctl stop server-with-presence
                 wait; echo; ls cleaned; systemctl show --value -p Result server-with-presence
-                """
-                        .formatted(balancer, server.command(), FOLDER));
+                """.formatted(balancer, server.command(), FOLDER));
 
         assertThat(result.lines()).as(guest::logs).containsExactly("done", "cleaned", "success");
         assertThat(moto.members(balancer)).isEmpty();
@@ -82,8 +77,7 @@ class WrappedServerBootTest extends BootScene {
     private void agreesWithSystemdAboutComments() {
         // A soft drain would extend the stop timeout.
         guest.sh("sed -i 's/^ROLLCALL_OPTIONS=/&--no-soft-drain /' /etc/default/server-with-presence");
-        Run check = checkWith(
-                """
+        Run check = checkWith("""
                 TimeoutStopSec=90
                 TimeoutStopSec=180 # for the drain
                 Environment=A=b # don't change this
@@ -108,8 +102,7 @@ class WrappedServerBootTest extends BootScene {
     /** The comment is how {@code systemctl cat} starts a file. systemd prints the drop-in's name in quotes. */
     private void aCommentStartsNoOtherFile() {
         String pasted = "'/etc/systemd/system/server-with-presence.service.d/z \\x2d$\tö.conf'";
-        guest.sh(
-                """
+        guest.sh("""
                 cat > %s <<'END'
                 # %s
                 [Service]
@@ -117,8 +110,7 @@ class WrappedServerBootTest extends BootScene {
                 ExecStart=/usr/local/bin/elb-presence --elb %s --aws-timeout 20s -- sleep 1000
                 Nice=none
                 END
-                """
-                        .formatted(pasted, SETTINGS, balancer));
+                """.formatted(pasted, SETTINGS, balancer));
 
         // systemd keeps the list of drop-ins only for a unit that stays loaded.
         guest.sh("systemctl enable server-with-presence");

@@ -26,8 +26,7 @@ import software.amazon.awssdk.services.elasticloadbalancing.model.Instance;
 @Tag(Tier.SLOW)
 class CronImageTest {
     /** The outer shell exits at the signal, while the worker still cleans up. */
-    private static final String WORKER_IN_A_SHELL =
-            """
+    private static final String WORKER_IN_A_SHELL = """
             sh -c 'trap "sleep 3; echo cleaned up; exit" TERM; echo working; while :; do sleep 1; done' && echo finished
             """;
 
@@ -73,9 +72,7 @@ class CronImageTest {
     void aCopyInTheUsersImageRunsItsProgramAndSharesTheCache(User user) {
         host.images.of("clustercron");
         // The second run must find a valid response, however slow this machine is.
-        String application = host.images.build(
-                "application",
-                """
+        String application = host.images.build("application", """
                 FROM base
                 RUN printf '#!/bin/sh\\necho report sent\\n' >/bin/send-report && chmod 755 /bin/send-report
                 RUN printf '[cache]\\nexpire_time = 3600\\n' >/etc/clustercron.ini

@@ -21,8 +21,7 @@ public final class Images {
      * Makes an image of some of this machine's programs, with the folders of Debian. Its shell is the machine's own. BusyBox's shell
      * would hide a missing program, because it has {@code rm} and {@code sleep} built in.
      */
-    private static final String IMPORT =
-            """
+    private static final String IMPORT = """
             set -e
             name=$1; shift
             root=$(mktemp -d); trap 'rm -rf "$root"' EXIT
@@ -45,8 +44,7 @@ public final class Images {
      * Defines the command {@code docker}. A container gets the test's stand-ins for AWS, the metadata service and etcd, and the options
      * in {@code RUN_OPTIONS}. A variable without a value is not passed on.
      */
-    private static final String DOCKER =
-            """
+    private static final String DOCKER = """
             docker() {
               case $1 in
                 run)

@@ -116,10 +116,7 @@ class Route53ApiTest extends LoadBalancerApiScene {
         LoadBalancerId any = in(zone, "*.example.com");
         change(dns, any, addresses("10.0.0.1"), none());
         // moto does not escape names as Route 53 does.
-        aws.answer(
-                LIST,
-                1,
-                """
+        aws.answer(LIST, 1, """
                 <ListResourceRecordSetsResponse xmlns="https://route53.amazonaws.com/doc/2013-04-01/">
                 <ResourceRecordSets><ResourceRecordSet><Name>\\052.example.com.</Name><Type>A</Type><TTL>60</TTL>
                 <ResourceRecords><ResourceRecord><Value>10.0.0.1</Value></ResourceRecord></ResourceRecords>
@@ -144,8 +141,9 @@ class Route53ApiTest extends LoadBalancerApiScene {
                                 .build())
                         .toList())));
 
-        assertThat(dns.members(names).values()).hasSize(700).allSatisfy(r -> assertThat(r.members())
-                .isEqualTo(addresses("10.0.0.1")));
+        assertThat(dns.members(names).values())
+                .hasSize(700)
+                .allSatisfy(r -> assertThat(r.members()).isEqualTo(addresses("10.0.0.1")));
         assertThat(aws.calls(LIST)).isEqualTo(3);
 
         // That it has three pages is known now: two names are two calls.
@@ -201,25 +199,23 @@ class Route53ApiTest extends LoadBalancerApiScene {
     @ParameterizedTest
     @ValueSource(strings = {"alias", "weighted", "cname"})
     void aRecordSetOfAnotherFormIsNeverTouched(String form) {
-        ResourceRecordSet foreign =
-                switch (form) {
-                    case "alias" ->
-                        ResourceRecordSet.builder()
-                                .name("www.example.com")
-                                .type(RRType.A)
-                                .aliasTarget(a -> a.hostedZoneId(zone)
-                                        .dnsName("other.example.com")
-                                        .evaluateTargetHealth(false))
-                                .build();
-                    case "weighted" ->
-                        set("www.example.com", RRType.A, 60, "10.0.0.1")
-                                .setIdentifier("blue")
-                                .weight(1L)
-                                .build();
-                    default ->
-                        set("www.example.com", RRType.CNAME, 60, "other.example.com")
-                                .build();
-                };
+        ResourceRecordSet foreign = switch (form) {
+            case "alias" ->
+                ResourceRecordSet.builder()
+                        .name("www.example.com")
+                        .type(RRType.A)
+                        .aliasTarget(a -> a.hostedZoneId(zone)
+                                .dnsName("other.example.com")
+                                .evaluateTargetHealth(false))
+                        .build();
+            case "weighted" ->
+                set("www.example.com", RRType.A, 60, "10.0.0.1")
+                        .setIdentifier("blue")
+                        .weight(1L)
+                        .build();
+            default ->
+                set("www.example.com", RRType.CNAME, 60, "other.example.com").build();
+        };
         given(foreign);
         String why = "an alias or a CNAME, or has a routing policy, so it is not changed";
 

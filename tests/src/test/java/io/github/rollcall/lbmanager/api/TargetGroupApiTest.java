@@ -60,8 +60,9 @@ class TargetGroupApiTest extends LoadBalancerApiScene {
 
     @Test
     void aSingleGroupDoesNotWaitForTheThreadsOfALargeReading() {
-        alb.members(Set.of(api), (id, read) -> assertThat(Thread.currentThread().getName())
-                .isEqualTo(caller));
+        alb.members(
+                Set.of(api),
+                (id, read) -> assertThat(Thread.currentThread().getName()).isEqualTo(caller));
     }
 
     @Test

@@ -29,9 +29,7 @@ class PlannerTest {
     private String hold;
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # policy,      after a reset, --accept-reset, existing members
             KEEP_EXISTING, false,         false,          i-2
             KEEP_EXISTING, true,          false,          ''
@@ -48,9 +46,7 @@ class PlannerTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # policy,      class,    deregistered
             KEEP_EXISTING, MULTIPLE, i-3
             KEEP_EXISTING, SINGLE,   i-2 i-3
@@ -83,9 +79,7 @@ class PlannerTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # type,  --switch-timeout, keys, step
             ELB,     PT10M,            i-1,  Replace
             ELB,     ,                 i-1,  Deregister

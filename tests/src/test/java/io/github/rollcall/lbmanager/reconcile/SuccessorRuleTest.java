@@ -19,9 +19,7 @@ class SuccessorRuleTest {
 
     /** An empty state is a member that AWS does not list. */
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             IN_SERVICE,     INITIAL,        INITIAL,        UNKNOWN, true
             IN_SERVICE,     ,               ,               UNKNOWN, true
             IN_SERVICE,     OUT_OF_SERVICE, INITIAL,        UNKNOWN, true

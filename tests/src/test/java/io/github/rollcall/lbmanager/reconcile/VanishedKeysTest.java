@@ -66,9 +66,7 @@ class VanishedKeysTest {
     }
 
     @ParameterizedTest(name = "{0} s, election {1}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             80, false, -1 -2 -3,    1 2 3
             10, false, -1 +4,       1 2 3 4
             9,  false, -1 -2 -3,    ''

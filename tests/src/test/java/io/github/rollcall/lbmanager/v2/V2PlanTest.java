@@ -20,10 +20,7 @@ class V2PlanTest {
      * {@code record=INDEX}, and {@code copy} or {@code foreign} for a v3 key that the importer or another client wrote.
      */
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             a new key is copied                  | UNKNOWN     | m1 v2=1; m2 v2=2                  | m1 COPY, m2 COPY
             a handled key needs nothing          | UNKNOWN     | m1 v2=1 record=1 copy             | ''
             a key deleted in v3 stays deleted    | UNKNOWN     | m1 v2=1 record=1                  | ''

@@ -53,10 +53,7 @@ class RouteDepartureTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # The timeout counts from the first wait, and a hook does not restart the current drain.
             withdrawn@10 now@30                                                                       | 40
             withdrawn@0 hook@40 now@50                                                                | 10
@@ -83,10 +80,7 @@ class RouteDepartureTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             withdrawn@0 drained@50 hook@70                             | ABSENT     | true
             withdrawn@0 drained@50 hook@70                             | DRAINING   | false
             withdrawn@0 timeout@60 hook@70                             | REGISTERED | false

@@ -54,10 +54,12 @@ class SecondActorTest {
     Path state;
 
     static Stream<Arguments> scenes() {
-        return Stream.of(Story.values()).flatMap(story -> Stream.of(Caller.values())
-                .filter(caller -> caller.isDaemon()
-                        || (caller == Caller.DEREGISTER_ONLY && (story == Story.SCALE_IN || story == Story.LATE_HOOK)))
-                .map(caller -> Arguments.of(story, caller)));
+        return Stream.of(Story.values())
+                .flatMap(story -> Stream.of(Caller.values())
+                        .filter(caller -> caller.isDaemon()
+                                || (caller == Caller.DEREGISTER_ONLY
+                                        && (story == Story.SCALE_IN || story == Story.LATE_HOOK)))
+                        .map(caller -> Arguments.of(story, caller)));
     }
 
     @ParameterizedTest(name = "{0}: {1}")

@@ -26,8 +26,7 @@ class WayOutTest {
     private static final String HEALTH = "DescribeTargetHealth";
 
     /** A cell has the exit code, and "hook" if the termination hook is completed. A dash marks a scene that cannot occur. */
-    private static final String TABLE =
-            """
+    private static final String TABLE = """
             scene                      | DAEMON  | DEREGISTER_ONLY | ANNOUNCE | ETCD_PRESENCE | SCRIPT
             a notice                   | 0 hook  | 0 hook          | 0 hook   | 0 hook        | 0
             a stop                     | 0       | 0               | 0        | 0             | 0
@@ -53,9 +52,11 @@ class WayOutTest {
     static Stream<Arguments> cells() {
         List<String[]> rows =
                 TABLE.lines().map(line -> line.split("\\s*\\|\\s*", -1)).toList();
-        return rows.stream().skip(1).flatMap(row -> IntStream.range(1, row.length)
-                .filter(column -> !row[column].equals("-"))
-                .mapToObj(column -> Arguments.of(row[0], Caller.valueOf(rows.get(0)[column]), row[column])));
+        return rows.stream()
+                .skip(1)
+                .flatMap(row -> IntStream.range(1, row.length)
+                        .filter(column -> !row[column].equals("-"))
+                        .mapToObj(column -> Arguments.of(row[0], Caller.valueOf(rows.get(0)[column]), row[column])));
     }
 
     @ParameterizedTest(name = "{0}: {1}")

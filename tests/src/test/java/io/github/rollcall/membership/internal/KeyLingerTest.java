@@ -20,9 +20,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
 /** Tests when a daemon chooses its linger. {@code HostTrafficTest} has several targets, and Network Load Balancers. */
 class KeyLingerTest {
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # --linger, in a shipped unit, target,                      seconds
             ,           false,             route53/us-east-1/Z1/a.test, 0
             5,          false,             elb/us-east-1/web,           5

@@ -62,8 +62,8 @@ class KeyObserverTest {
     private String changeAddress(ChangeAction action) {
         return aws.client(Route53Client.class)
                 .changeResourceRecordSets(r -> r.hostedZoneId("Z1")
-                        .changeBatch(b ->
-                                b.changes(c -> c.action(action).resourceRecordSet(set -> set.name("www.example.com")
+                        .changeBatch(b -> b.changes(c -> c.action(action)
+                                .resourceRecordSet(set -> set.name("www.example.com")
                                         .type("A")
                                         .ttl(60L)
                                         .resourceRecords(ResourceRecord.builder()

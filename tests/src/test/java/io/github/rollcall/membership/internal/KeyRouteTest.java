@@ -140,9 +140,7 @@ class KeyRouteTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # trigger, second of the deletion, calls, outcome, second of the outcome
             NOTICE,         5,    withdraw confirmed, Withdrawn, 5
             NOTICE,         100,  withdraw confirmed, Withdrawn, 100
@@ -234,10 +232,7 @@ class KeyRouteTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # script                              | most reads
             0:IN_SERVICE 900:missing              | 1
             0:down 5:IN_SERVICE 900:missing       | 7

@@ -78,8 +78,9 @@ class StoppableTest {
     private void assertStopped(Supplier<?> work) {
         assertThatThrownBy(() -> get(work))
                 .hasMessage("stopped by SIGTERM before completion")
-                .isInstanceOfSatisfying(RollcallException.class, failure -> assertThat(failure.exit())
-                        .isEqualTo(ExitCode.TEMPORARY));
+                .isInstanceOfSatisfying(
+                        RollcallException.class,
+                        failure -> assertThat(failure.exit()).isEqualTo(ExitCode.TEMPORARY));
     }
 
     private <T> T get(Supplier<T> work) {

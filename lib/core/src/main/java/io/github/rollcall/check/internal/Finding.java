@@ -65,12 +65,11 @@ public record Finding(Result result, String detail, String remedy, int exit) {
      * @param exit the code of the real run. A temporary failure counts as 69, and malformed data as 78.
      */
     public static Finding failed(int exit, String detail, String remedy) {
-        int code =
-                switch (exit) {
-                    case ExitCode.TEMPORARY -> ExitCode.UNAVAILABLE;
-                    case ExitCode.DATA, ExitCode.OK -> ExitCode.CONFIG;
-                    default -> exit;
-                };
+        int code = switch (exit) {
+            case ExitCode.TEMPORARY -> ExitCode.UNAVAILABLE;
+            case ExitCode.DATA, ExitCode.OK -> ExitCode.CONFIG;
+            default -> exit;
+        };
         return new Finding(Result.FAILED, detail, remedy, code);
     }
 

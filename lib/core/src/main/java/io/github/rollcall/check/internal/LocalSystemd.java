@@ -25,8 +25,10 @@ record LocalSystemd(Runner runner) implements Systemd {
     @Override
     public LoadedUnit unit(String name) {
         String object = MANAGER + "/unit/"
-                + ESCAPED_IN_PATH.matcher(name).replaceAll(found -> "_%02x"
-                        .formatted((int) found.group().charAt(0)));
+                + ESCAPED_IN_PATH
+                        .matcher(name)
+                        .replaceAll(
+                                found -> "_%02x".formatted((int) found.group().charAt(0)));
         Map<String, JsonElement> properties = new HashMap<>();
         // The empty name selects all interfaces.
         call(object, "org.freedesktop.DBus.Properties", "GetAll", "s", "")

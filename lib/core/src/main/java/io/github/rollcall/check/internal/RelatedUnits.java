@@ -41,12 +41,15 @@ record RelatedUnits(Systemd systemd, LoadedUnit service) {
     /** Returns a warning if systemd passes a socket to the service, whose tool runs a server. */
     List<Row> serverSocket() {
         List<Row> rows = new ArrayList<>();
-        add(rows, "server socket", () -> socket(service)
-                // The command does inherit the standard streams.
-                .filter(socket -> !service.text("StandardInput").matches("socket|fd"))
-                .map(socket -> Finding.warning(
-                        "systemd passes " + socket + " to elb-presence, so the server does not get it",
-                        StopSignalCheck.FOLLOW_THE_SERVER)));
+        add(
+                rows,
+                "server socket",
+                () -> socket(service)
+                        // The command does inherit the standard streams.
+                        .filter(socket -> !service.text("StandardInput").matches("socket|fd"))
+                        .map(socket -> Finding.warning(
+                                "systemd passes " + socket + " to elb-presence, so the server does not get it",
+                                StopSignalCheck.FOLLOW_THE_SERVER)));
         return rows;
     }
 

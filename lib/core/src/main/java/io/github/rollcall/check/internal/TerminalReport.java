@@ -43,13 +43,12 @@ record TerminalReport(Terminal terminal) {
     /** A failure is in capitals, so that it also stands out without color. */
     private String label(Result result) {
         String word = result == Result.FAILED ? "FAILED" : result.toString();
-        String color =
-                switch (result) {
-                    case OK -> "32";
-                    case WARNING -> "33";
-                    case FAILED -> "1;31";
-                    case NOT_CHECKED -> "36";
-                };
+        String color = switch (result) {
+            case OK -> "32";
+            case WARNING -> "33";
+            case FAILED -> "1;31";
+            case NOT_CHECKED -> "36";
+        };
         return (terminal.hasColor() ? "\033[" + color + "m" + word + "\033[0m" : word)
                 + " ".repeat(INDENT - word.length());
     }

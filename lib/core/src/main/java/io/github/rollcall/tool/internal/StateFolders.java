@@ -31,8 +31,10 @@ public final class StateFolders {
                 .sorted(Comparator.comparing(folder -> !folder.equals(environment.get(OWN))))
                 .map(folder -> Path.of(folder, name))
                 .toList();
-        return candidates.stream().filter(Files::exists).findFirst().or(() -> candidates.stream()
-                .findFirst());
+        return candidates.stream()
+                .filter(Files::exists)
+                .findFirst()
+                .or(() -> candidates.stream().findFirst());
     }
 
     /** Removes the tool's own folder from the environment of a command, unless the command would then have no folder. */

@@ -71,8 +71,9 @@ public record GitRemote(String url) {
 
     /** Returns the URL at which a well-known host serves the files of a branch. */
     public Optional<String> filesOf(String branch) {
-        return onKnownHost().flatMap(address -> Optional.ofNullable(RAW_FILES.get(address.group(1)))
-                .map(format -> format.formatted(trimmed(address.group(2)), branch)));
+        return onKnownHost()
+                .flatMap(address -> Optional.ofNullable(RAW_FILES.get(address.group(1)))
+                        .map(format -> format.formatted(trimmed(address.group(2)), branch)));
     }
 
     private Optional<Matcher> onKnownHost() {

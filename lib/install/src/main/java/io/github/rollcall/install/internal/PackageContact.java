@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param homepage a URL, or null if unknown
  */
 @NullMarked
-public record PackageContact(@Nullable String maintainer, @Nullable String homepage) {
+public record PackageContact(
+        @Nullable String maintainer, @Nullable String homepage) {
     public static final PackageContact UNKNOWN = new PackageContact(null, null);
 
     public PackageContact {

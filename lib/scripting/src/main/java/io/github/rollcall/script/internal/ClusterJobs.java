@@ -124,12 +124,14 @@ public final class ClusterJobs {
 
     /** Returns the sorted IDs of the members that are in service on at least one port. */
     public List<String> instances(String fleet) {
-        return read(fleet, members -> members.stream()
-                .filter(health -> health.state() == MemberHealth.State.IN_SERVICE)
-                .map(health -> health.member().id())
-                .distinct()
-                .sorted()
-                .toList());
+        return read(
+                fleet,
+                members -> members.stream()
+                        .filter(health -> health.state() == MemberHealth.State.IN_SERVICE)
+                        .map(health -> health.member().id())
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 
     private <T> T read(String fleet, Function<List<MemberHealth>, T> result) {

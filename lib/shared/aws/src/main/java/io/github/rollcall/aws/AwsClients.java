@@ -64,7 +64,8 @@ public final class AwsClients {
      * @param attemptTimeout how long one attempt waits for a connection or for more data; greater than zero
      * @param retries how often a call is repeated after a transient failure
      */
-    public record Settings(@Nullable String region, @Nullable URI endpoint, Duration attemptTimeout, int retries) {}
+    public record Settings(
+            @Nullable String region, @Nullable URI endpoint, Duration attemptTimeout, int retries) {}
 
     /** Prepares one client at a time, because the main thread needs the other processor of a small instance. */
     private static final Executor PREPARATION =

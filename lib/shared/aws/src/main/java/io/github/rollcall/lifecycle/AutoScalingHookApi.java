@@ -45,15 +45,18 @@ final class AutoScalingHookApi implements HookApi {
         LifecycleHook found = describe(groupName, hook);
         // Auto Scaling has no dry run. A random token matches no action, so these calls test only the permission.
         String token = UUID.randomUUID().toString();
-        act("CompleteLifecycleAction", () -> client().completeLifecycleAction(r -> r.autoScalingGroupName(groupName)
-                .lifecycleHookName(hook.name())
-                .lifecycleActionToken(token)
-                .lifecycleActionResult(CONTINUE)));
+        act(
+                "CompleteLifecycleAction",
+                () -> client().completeLifecycleAction(r -> r.autoScalingGroupName(groupName)
+                        .lifecycleHookName(hook.name())
+                        .lifecycleActionToken(token)
+                        .lifecycleActionResult(CONTINUE)));
         if (hook.kind() == Hook.Kind.TERMINATION) {
-            act("RecordLifecycleActionHeartbeat", () -> client().recordLifecycleActionHeartbeat(
-                            r -> r.autoScalingGroupName(groupName)
-                                    .lifecycleHookName(hook.name())
-                                    .lifecycleActionToken(token)));
+            act(
+                    "RecordLifecycleActionHeartbeat",
+                    () -> client().recordLifecycleActionHeartbeat(r -> r.autoScalingGroupName(groupName)
+                            .lifecycleHookName(hook.name())
+                            .lifecycleActionToken(token)));
         }
         return timeoutOf(found);
     }
@@ -68,8 +71,9 @@ final class AutoScalingHookApi implements HookApi {
     }
 
     private LifecycleHook describe(String groupName, Hook hook) {
-        List<LifecycleHook> hooks = call("DescribeLifecycleHooks", () -> client().describeLifecycleHooks(
-                                r -> r.autoScalingGroupName(groupName)))
+        List<LifecycleHook> hooks = call(
+                        "DescribeLifecycleHooks",
+                        () -> client().describeLifecycleHooks(r -> r.autoScalingGroupName(groupName)))
                 .lifecycleHooks();
         boolean hasOtherHook =
                 hooks.stream().anyMatch(one -> hook.kind().transition.equals(one.lifecycleTransition()));
@@ -111,17 +115,19 @@ final class AutoScalingHookApi implements HookApi {
 
     @Override
     public Outcome heartbeat(Hook hook) {
-        return inGroup(groupName -> act("RecordLifecycleActionHeartbeat", () -> client().recordLifecycleActionHeartbeat(
-                        r -> SingleAttempt.ifRequested(r)
-                                .autoScalingGroupName(groupName)
-                                .lifecycleHookName(hook.name())
-                                .instanceId(instance.get().id()))));
+        return inGroup(groupName -> act(
+                "RecordLifecycleActionHeartbeat",
+                () -> client().recordLifecycleActionHeartbeat(r -> SingleAttempt.ifRequested(r)
+                        .autoScalingGroupName(groupName)
+                        .lifecycleHookName(hook.name())
+                        .instanceId(instance.get().id()))));
     }
 
     @Override
     public Outcome complete(Hook hook) {
-        return inGroup(groupName ->
-                act("CompleteLifecycleAction", () -> client().completeLifecycleAction(r -> SingleAttempt.ifRequested(r)
+        return inGroup(groupName -> act(
+                "CompleteLifecycleAction",
+                () -> client().completeLifecycleAction(r -> SingleAttempt.ifRequested(r)
                         .autoScalingGroupName(groupName)
                         .lifecycleHookName(hook.name())
                         .instanceId(instance.get().id())

@@ -157,27 +157,23 @@ final class CannedEtcd {
     }
 
     private synchronized Message respond(MethodDescriptor<?, ?> method, Object request) {
-        Message.Builder response =
-                switch (String.valueOf(method.getBareMethodName())) {
-                    case "Range" -> range((RangeRequest) request);
-                    case "Put" -> put((PutRequest) request);
-                    case "Txn" -> transaction((TxnRequest) request);
-                    case "LeaseGrant" ->
-                        LeaseGrantResponse.newBuilder().setID(1).setTTL(60);
-                    case "LeaseKeepAlive" ->
-                        LeaseKeepAliveResponse.newBuilder().setID(1).setTTL(60);
-                    case "MemberList" -> MemberListResponse.newBuilder().addAllMembers(members);
-                    case "MemberAdd" -> add((MemberAddRequest) request);
-                    case "Status" ->
-                        StatusResponse.newBuilder().setVersion("3.5.0").setLeader(1);
-                    case "Snapshot" ->
-                        SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(CannedSnapshot.bytes()));
-                    case "Watch" -> {
-                        boolean isNew = ((WatchRequest) request).hasCreateRequest();
-                        yield WatchResponse.newBuilder().setCreated(isNew);
-                    }
-                    default -> emptyResponse(method);
-                };
+        Message.Builder response = switch (String.valueOf(method.getBareMethodName())) {
+            case "Range" -> range((RangeRequest) request);
+            case "Put" -> put((PutRequest) request);
+            case "Txn" -> transaction((TxnRequest) request);
+            case "LeaseGrant" -> LeaseGrantResponse.newBuilder().setID(1).setTTL(60);
+            case "LeaseKeepAlive" ->
+                LeaseKeepAliveResponse.newBuilder().setID(1).setTTL(60);
+            case "MemberList" -> MemberListResponse.newBuilder().addAllMembers(members);
+            case "MemberAdd" -> add((MemberAddRequest) request);
+            case "Status" -> StatusResponse.newBuilder().setVersion("3.5.0").setLeader(1);
+            case "Snapshot" -> SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(CannedSnapshot.bytes()));
+            case "Watch" -> {
+                boolean isNew = ((WatchRequest) request).hasCreateRequest();
+                yield WatchResponse.newBuilder().setCreated(isNew);
+            }
+            default -> emptyResponse(method);
+        };
         ResponseHeader header = ResponseHeader.newBuilder()
                 .setClusterId(1)
                 .setMemberId(1)

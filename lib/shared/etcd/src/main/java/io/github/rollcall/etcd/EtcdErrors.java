@@ -156,12 +156,11 @@ final class EtcdErrors {
                     "if the host has enough free memory, raise -Xmx in ROLLCALL_JAVA_OPTIONS; see docs/java.md#java-options",
                     problem);
         }
-        boolean isTransport =
-                switch (status.getCode()) {
-                    case UNAVAILABLE, CANCELLED, UNKNOWN, INTERNAL -> !isEtcds(words);
-                    // Such as a proxy's page, whatever HTTP status it comes with.
-                    default -> words.equals(NOT_ETCD);
-                };
+        boolean isTransport = switch (status.getCode()) {
+            case UNAVAILABLE, CANCELLED, UNKNOWN, INTERNAL -> !isEtcds(words);
+            // Such as a proxy's page, whatever HTTP status it comes with.
+            default -> words.equals(NOT_ETCD);
+        };
         return isTransport
                 ? Diagnosis.mayEndWith(
                         Diagnosis.noConnection(etcd + " cannot be reached: " + words, problem), USE_SCHEME, SPECIFY_CA)

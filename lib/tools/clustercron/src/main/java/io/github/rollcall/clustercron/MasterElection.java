@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param rule describes how the master was chosen
  */
 @NullMarked
-public record MasterElection(List<MemberHealth> members, @Nullable String master, @Nullable String self, String rule) {
+public record MasterElection(
+        List<MemberHealth> members,
+        @Nullable String master,
+        @Nullable String self,
+        String rule) {
     /**
      * Chooses the master among members in any order.
      *

@@ -121,8 +121,9 @@ public final class SetUpCheck {
 
     /** Checks {@code --list-backups}. */
     public int listBackups() {
-        return Checklist.run(options, list -> backups(list, AwsChecks.account(list, commands.clients))
-                .listing());
+        return Checklist.run(
+                options,
+                list -> backups(list, AwsChecks.account(list, commands.clients)).listing());
     }
 
     /**
@@ -131,8 +132,9 @@ public final class SetUpCheck {
      * @param choice {@code latest} or the key of a backup
      */
     public int verifyBackup(String choice) {
-        return Checklist.run(options, list -> backups(list, AwsChecks.account(list, commands.clients))
-                .drill(choice));
+        return Checklist.run(
+                options,
+                list -> backups(list, AwsChecks.account(list, commands.clients)).drill(choice));
     }
 
     /**
@@ -183,14 +185,20 @@ public final class SetUpCheck {
         GroupRows host = GroupRows.ofMember(list, commands);
         Fact<Finding> data =
                 list.find("data directory", () -> GroupChecks.dataDirectory(commands.cluster), found -> found);
-        list.group("etcd paths", data, (rows, readable) -> GroupChecks.paths(commands.cluster)
-                .forEach(path -> rows.report("etcd paths", path)));
+        list.group(
+                "etcd paths",
+                data,
+                (rows, readable) ->
+                        GroupChecks.paths(commands.cluster).forEach(path -> rows.report("etcd paths", path)));
         Fact<GroupChecks> group = host.observe(Mode.START, data);
         list.group("peer ports", group, (rows, found) -> found.addPeerPorts(rows));
         list.group("etcd quorum", group, this::clusterOfStart);
         list.add("next start", group, GroupChecks::decision);
-        list.add("etcd command", () -> new ProgramChecks(commands.environment)
-                .etcd(Finding.notChecked("there is no etcd on the PATH, which is normal if it runs in a container")));
+        list.add(
+                "etcd command",
+                () -> new ProgramChecks(commands.environment)
+                        .etcd(Finding.notChecked(
+                                "there is no etcd on the PATH, which is normal if it runs in a container")));
         list.add("etcd version and quota", group, GroupChecks::compatibility);
         list.group("etcd variables", group, (rows, found) -> found.addVariables(rows));
         GroupSettingChecks settings = new GroupSettingChecks(list, host.aws(), group.map(GroupChecks::name));

@@ -123,8 +123,9 @@ public final class EtcdPresenceCheck {
                 found -> Finding.ok(found.docker().uri() + " responds; selected containers: "
                         + found.containers().size()));
         list.add("Docker events", listed, found -> {
-            Remedies.orElse("allow /events in the proxy in front of Docker, if there is one", () -> found.docker()
-                            .events(options.interval))
+            Remedies.orElse(
+                            "allow /events in the proxy in front of Docker, if there is one",
+                            () -> found.docker().events(options.interval))
                     .close();
             return Finding.ok("the stream of events can be opened");
         });
@@ -228,10 +229,14 @@ public final class EtcdPresenceCheck {
             PrefixChecks.journal(list, etcd, host);
             PrefixChecks.announcements(list, etcd, publications);
         }
-        new CurrentKeysCheck(options.variables()).addTo(list, etcd, publications.map(all -> all.stream()
-                .filter(Publication::isActive)
-                .flatMap(this::keysOf)
-                .toList()));
+        new CurrentKeysCheck(options.variables())
+                .addTo(
+                        list,
+                        etcd,
+                        publications.map(all -> all.stream()
+                                .filter(Publication::isActive)
+                                .flatMap(this::keysOf)
+                                .toList()));
     }
 
     private Stream<Expected> keysOf(Publication publication) {

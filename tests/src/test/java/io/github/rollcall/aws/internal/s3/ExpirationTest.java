@@ -12,10 +12,7 @@ class ExpirationTest {
     private static final String DATE = "Wed, 04 Mar 2026 00:00:00 GMT";
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     expiry-date="DATE", rule-id="daily" | the lifecycle rule 'daily'
                     rule-id="100%",expiry-date="DATE"   | the lifecycle rule '100%'
                     expiry-date="DATE", rule-id=""      | a lifecycle rule

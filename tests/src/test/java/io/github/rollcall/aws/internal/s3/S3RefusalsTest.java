@@ -89,8 +89,9 @@ class S3RefusalsTest {
         Response archived = Response.error(403, "InvalidObjectState", "The operation is not valid");
         try (EarlyS3 s3 = new EarlyS3(request -> Optional.of(archived));
                 FileChannel file = file(1)) {
-            RollcallException failure = catchThrowableOfType(RollcallException.class, () -> bucket(s3.url())
-                    .download("key", new FileRange(file, 0, 1), bytes -> {}));
+            RollcallException failure = catchThrowableOfType(
+                    RollcallException.class,
+                    () -> bucket(s3.url()).download("key", new FileRange(file, 0, 1), bytes -> {}));
 
             assertThat(failure).hasMessageContaining("archived").hasMessageNotContaining("credentials");
             assertThat(failure.exit()).isEqualTo(78);

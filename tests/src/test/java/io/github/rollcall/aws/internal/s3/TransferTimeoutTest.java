@@ -91,8 +91,9 @@ class TransferTimeoutTest {
     @Test
     void aDownloadThatAlwaysTimesOutIsATemporaryFailure() {
         assertThatThrownBy(() -> download(attempt -> true, bytes -> {}))
-                .isInstanceOfSatisfying(RollcallException.class, e -> assertThat(e.isTransient())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        RollcallException.class,
+                        e -> assertThat(e.isTransient()).isTrue());
     }
 
     /** This is the result of a timeout that expires during a write. */
@@ -105,8 +106,9 @@ class TransferTimeoutTest {
         };
 
         assertThatThrownBy(() -> download(attempt -> false, closing))
-                .isInstanceOfSatisfying(RollcallException.class, e -> assertThat(e.isTransient())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        RollcallException.class,
+                        e -> assertThat(e.isTransient()).isTrue());
     }
 
     @Test

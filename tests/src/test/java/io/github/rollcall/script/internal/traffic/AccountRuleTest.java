@@ -13,9 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests which facts show the account of a record. */
 class AccountRuleTest {
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             OURS,    SAME_KEY
             OURS,    ARN_OF_SAME_ACCOUNT
             OURS,    SHARED_MEMBER

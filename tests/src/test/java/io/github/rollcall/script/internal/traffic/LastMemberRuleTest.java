@@ -17,9 +17,7 @@ class LastMemberRuleTest {
     private static final Member OTHER = new Member("i-2", null);
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # leaving       other           recorded as out
             IN_SERVICE,     IN_SERVICE,     false, COVERED
             IN_SERVICE,     IN_SERVICE,     true,  NOT_YET

@@ -13,8 +13,7 @@ import org.jspecify.annotations.NullMarked;
 /** Runs JShell on the terminal, with the entry point in the variable {@code rc}. */
 @NullMarked
 public final class InteractiveShell {
-    private static final String HELP =
-            """
+    private static final String HELP = """
             The variable rc is Rollcall's entry point. Try these:
               rc.members("elb/web")      rc.unhealthy("tg/api")      rc.master("elb/web")
               rc.keys()                  rc.etcdMembers()            rc.failedJobs()
@@ -23,8 +22,7 @@ public final class InteractiveShell {
             """;
 
     /** JShell's own feedback modes cut a long list in the middle. They are defined too late to be copied, so this one is complete. */
-    private static final String FEEDBACK =
-            """
+    private static final String FEEDBACK = """
             /set mode rollcall -quiet
             /set prompt rollcall 'rollcall> ' '     ...> '
             /set truncation rollcall 1000000

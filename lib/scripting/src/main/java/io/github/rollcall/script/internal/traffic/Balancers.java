@@ -122,8 +122,8 @@ record Balancers(AwsClients aws, Hosts hosts) {
         Map<String, LoadBalancer> found = new TreeMap<>();
         retry.run(() -> search.resume(found::put));
         List<Row> rows = new ArrayList<>();
-        found.forEach(
-                (label, balancer) -> retry.get(() -> rows(place(label.replaceFirst(":\\d+$", ""), balancer))).stream()
+        found.forEach((label, balancer) ->
+                retry.get(() -> rows(place(label.replaceFirst(":\\d+$", ""), balancer))).stream()
                         .filter(row -> row.health.member().id().equals(id)
                                 || addresses.contains(row.health.member().id()))
                         .forEach(rows::add));

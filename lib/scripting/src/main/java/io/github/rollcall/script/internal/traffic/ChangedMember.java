@@ -62,10 +62,11 @@ record ChangedMember(Place place, Deregistration deregistration, Origin origin) 
 
     /** Only warns, for {@code takeOut}, whose purpose can be to retire the member. */
     void warnIfItCannotReturn() {
-        QuicGroups.problem(place.balancer()).ifPresent(problem -> log().warn(
-                        "putBack cannot register this member again: " + problem + "; " + QuicGroups.REMEDY,
-                        "member",
-                        member()));
+        QuicGroups.problem(place.balancer())
+                .ifPresent(problem -> log().warn(
+                                "putBack cannot register this member again: " + problem + "; " + QuicGroups.REMEDY,
+                                "member",
+                                member()));
     }
 
     static boolean isOut(State state) {
@@ -74,12 +75,11 @@ record ChangedMember(Place place, Deregistration deregistration, Origin origin) 
 
     /** Corrects what the script's list says, which can be hours old, by the state that AWS reports now. */
     ChangedMember seenAs(State state) {
-        Origin current =
-                switch (origin) {
-                    case UNRECORDED, LEAVING -> isOut(state) ? Origin.LEAVING : Origin.UNRECORDED;
-                    case RECORDED -> isOut(state) ? Origin.LEFT_OUT : Origin.RECORDED;
-                    case NAMED, LEFT_OUT -> origin;
-                };
+        Origin current = switch (origin) {
+            case UNRECORDED, LEAVING -> isOut(state) ? Origin.LEAVING : Origin.UNRECORDED;
+            case RECORDED -> isOut(state) ? Origin.LEFT_OUT : Origin.RECORDED;
+            case NAMED, LEFT_OUT -> origin;
+        };
         return new ChangedMember(place, state == State.IN_SERVICE ? deregistration.healthy() : deregistration, current);
     }
 

@@ -295,8 +295,11 @@ final class DeregistrationRecords {
 
     /** Returns the records of an instance or address, given the registrations that a search has found. */
     List<Deregistration> of(Deregistration.Owner owner, List<Balancers.Row> listed) {
-        return current(record -> record.belongsTo(owner), record -> listed.stream()
-                .anyMatch(row -> row.key().equals(record.key()) && row.health().state() == State.IN_SERVICE));
+        return current(
+                record -> record.belongsTo(owner),
+                record -> listed.stream()
+                        .anyMatch(row ->
+                                row.key().equals(record.key()) && row.health().state() == State.IN_SERVICE));
     }
 
     /** Returns the records that an earlier run has left unfinished in any load balancer. It makes no request. */

@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param selectedPort the port that the name selects, if any
  */
 @NullMarked
-record Place(String name, String key, LoadBalancer balancer, @Nullable Integer selectedPort) {
+record Place(
+        String name,
+        String key,
+        LoadBalancer balancer,
+        @Nullable Integer selectedPort) {
     /** Returns a member in the form in which AWS lists it. */
     Member member(String id, @Nullable Integer port) {
         String canonical = Objects.requireNonNullElse(IpAddress.canonical(id), id);

@@ -182,8 +182,9 @@ public final class ScriptRegistrations {
      */
     public List<Registration> registrations(String instance, String vpc) {
         SearchResult found = search(owner(instance, vpc), whileThrottled());
-        found.leftOut().forEach(record -> Log.of(record.balancer())
-                .info("a script took it out; " + record.remedy(), "member", record.member()));
+        found.leftOut()
+                .forEach(record -> Log.of(record.balancer())
+                        .info("a script took it out; " + record.remedy(), "member", record.member()));
         return found;
     }
 

@@ -103,18 +103,24 @@ public final class HookChecks {
     }
 
     private static Finding complete(Group group, String hook) {
-        return probe(group, "CompleteLifecycleAction", token -> group.sdk()
-                .completeLifecycleAction(r -> r.autoScalingGroupName(group.name())
-                        .lifecycleHookName(hook)
-                        .lifecycleActionToken(token)
-                        .lifecycleActionResult("CONTINUE")));
+        return probe(
+                group,
+                "CompleteLifecycleAction",
+                token -> group.sdk()
+                        .completeLifecycleAction(r -> r.autoScalingGroupName(group.name())
+                                .lifecycleHookName(hook)
+                                .lifecycleActionToken(token)
+                                .lifecycleActionResult("CONTINUE")));
     }
 
     private static Finding heartbeat(Group group, String hook) {
-        return probe(group, "RecordLifecycleActionHeartbeat", token -> group.sdk()
-                .recordLifecycleActionHeartbeat(r -> r.autoScalingGroupName(group.name())
-                        .lifecycleHookName(hook)
-                        .lifecycleActionToken(token)));
+        return probe(
+                group,
+                "RecordLifecycleActionHeartbeat",
+                token -> group.sdk()
+                        .recordLifecycleActionHeartbeat(r -> r.autoScalingGroupName(group.name())
+                                .lifecycleHookName(hook)
+                                .lifecycleActionToken(token)));
     }
 
     private static Finding probe(Group group, String operation, Function<String, ?> request) {

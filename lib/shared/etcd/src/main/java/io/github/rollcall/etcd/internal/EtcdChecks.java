@@ -103,8 +103,10 @@ public final class EtcdChecks {
         list.add(
                 "etcd write " + prefix,
                 etcd,
-                connection -> severity.apply(
-                        withLease(connection, "etcd authorized a write that has no effect", lease -> connection
+                connection -> severity.apply(withLease(
+                        connection,
+                        "etcd authorized a write that has no effect",
+                        lease -> connection
                                 .transaction()
                                 .ifCreatedAt(key, Long.MAX_VALUE)
                                 .put(key, "", lease)

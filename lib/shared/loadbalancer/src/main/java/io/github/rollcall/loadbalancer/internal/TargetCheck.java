@@ -92,8 +92,10 @@ public final class TargetCheck {
     /** Does the same as {@link #listener} for a tool that must describe the load balancer. A missing listener is only a warning. */
     public TargetCheck description() {
         protocol();
-        list.add(label + " listener", target, found -> PlacementChecks.listener(found)
-                .orWarning("they can still be registered"));
+        list.add(
+                label + " listener",
+                target,
+                found -> PlacementChecks.listener(found).orWarning("they can still be registered"));
         requireEc2.accept(needs.listing());
         return this;
     }
@@ -105,10 +107,12 @@ public final class TargetCheck {
      */
     public TargetCheck placement(Optional<InstanceMetadataClient> metadata) {
         Finding elsewhere = Finding.notChecked("the member is named explicitly, so it may not be this host");
-        addOptional("VPC", found -> metadata.map(own -> PlacementChecks.vpc(found, own))
-                .orElse(elsewhere));
-        addOptional("zone", found -> metadata.map(own -> PlacementChecks.zone(found, own))
-                .orElse(elsewhere));
+        addOptional(
+                "VPC",
+                found -> metadata.map(own -> PlacementChecks.vpc(found, own)).orElse(elsewhere));
+        addOptional(
+                "zone",
+                found -> metadata.map(own -> PlacementChecks.zone(found, own)).orElse(elsewhere));
         return this;
     }
 
@@ -142,27 +146,36 @@ public final class TargetCheck {
 
     /** Checks that the deregistration delay fits. The row is "not checked" if the policy does not allow reading the delay. */
     public TargetCheck drain(DrainLimits limits) {
-        addOptional("drain", found -> found.attributes()
-                .call(found.client()::drainTime)
-                .map(limits::compare)
-                .map(finding ->
-                        found.drainsInFull() ? finding : finding.orWarning("a stop fails if connections stay open"))
-                .orElseGet(() -> Finding.notChecked("AWS reports no deregistration delay")));
+        addOptional(
+                "drain",
+                found -> found.attributes()
+                        .call(found.client()::drainTime)
+                        .map(limits::compare)
+                        .map(finding -> found.drainsInFull()
+                                ? finding
+                                : finding.orWarning("a stop fails if connections stay open"))
+                        .orElseGet(() -> Finding.notChecked("AWS reports no deregistration delay")));
         return this;
     }
 
     /** Adds the row about the attachment to an Auto Scaling group. The row is "not checked" if Auto Scaling cannot be read. */
     public TargetCheck attachment(Fact<AttachmentCheck> check) {
-        list.addOptional(label + " attachment", target.and(check, Pair::new), pair -> pair.other()
-                .of(pair.target().identifier()));
+        list.addOptional(
+                label + " attachment",
+                target.and(check, Pair::new),
+                pair -> pair.other().of(pair.target().identifier()));
         return this;
     }
 
     /** Adds a row only if no member can be registered. A tool that only reads or deregisters works with every protocol. */
     private void protocol() {
         String name = label + " protocol";
-        list.group(name, client().optional(), (rows, found) -> found.flatMap(QuicGroups::problem)
-                .ifPresent(problem -> rows.report(name, Finding.failed(ExitCode.CONFIG, problem, QuicGroups.REMEDY))));
+        list.group(
+                name,
+                client().optional(),
+                (rows, found) -> found.flatMap(QuicGroups::problem)
+                        .ifPresent(problem ->
+                                rows.report(name, Finding.failed(ExitCode.CONFIG, problem, QuicGroups.REMEDY))));
     }
 
     /** The tool works without the requests of such a check, so their failure does not fail the check. */

@@ -55,11 +55,12 @@ final class MemberReader {
 
     private Optional<List<MemberHealth>> request() {
         if (key.type() == BalancerType.ROUTE53) {
-            return source.addresses(key).map(listed -> members.stream()
-                    .map(member -> listed.contains(member)
-                            ? new MemberHealth(member, MemberHealth.State.IN_SERVICE, "listed", "")
-                            : absent(member))
-                    .toList());
+            return source.addresses(key)
+                    .map(listed -> members.stream()
+                            .map(member -> listed.contains(member)
+                                    ? new MemberHealth(member, MemberHealth.State.IN_SERVICE, "listed", "")
+                                    : absent(member))
+                            .toList());
         }
         try {
             return balancer().map(this::health);

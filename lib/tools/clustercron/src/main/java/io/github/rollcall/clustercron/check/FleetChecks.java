@@ -42,19 +42,17 @@ public final class FleetChecks {
             IdentityOptions identity,
             Fleet fleet,
             @Nullable String spread) {
-        Fact<List<MemberHealth>> members =
-                switch (fleet.kind()) {
-                    case asg -> ofGroup(list, aws, self, fleet);
-                    case elb ->
-                        new TargetChecks(list, aws)
-                                .classic(fleet.toString(), Optional.empty(), fleet.name())
-                                .members();
-                    case alb, nlb ->
-                        new TargetChecks(list, aws)
-                                .targetGroup(
-                                        fleet.toString(), Optional.empty(), TargetGroupClient.Ref.parse(fleet.name()))
-                                .members();
-                };
+        Fact<List<MemberHealth>> members = switch (fleet.kind()) {
+            case asg -> ofGroup(list, aws, self, fleet);
+            case elb ->
+                new TargetChecks(list, aws)
+                        .classic(fleet.toString(), Optional.empty(), fleet.name())
+                        .members();
+            case alb, nlb ->
+                new TargetChecks(list, aws)
+                        .targetGroup(fleet.toString(), Optional.empty(), TargetGroupClient.Ref.parse(fleet.name()))
+                        .members();
+        };
         list.add(
                 "membership",
                 members.and(self, Map::entry),

@@ -22,8 +22,7 @@ final class OrphanGuard {
      * {@link RunProcesses} does. The ten seconds between TERM and KILL must be well below the TTL of the lock. The shell
      * ignores TERM, which a service can send to all its processes.
      */
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
             trap '' TERM
             sessions=
             while read -r line; do

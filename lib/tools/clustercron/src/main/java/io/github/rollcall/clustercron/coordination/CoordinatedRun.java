@@ -193,12 +193,11 @@ public final class CoordinatedRun {
         Attempt attempt = attempt(turn);
         for (int retries = 0; turn.role() != Role.MASTER && claim.isPresent(); attempt = attempt(turn)) {
             // Each attempt of a standby calls AWS, so it looks only once more for the end of an earlier run.
-            boolean isWorthRetrying =
-                    switch (attempt) {
-                        case SLOT_IS_HELD -> claim.get().awaitRelease();
-                        case EARLIER_RUN -> retries++ == 0 && shutdown.sleepUnlessStopped(SlotClaim.STANDBY_POLL);
-                        case TAKEN, NOT_ALLOWED -> false;
-                    };
+            boolean isWorthRetrying = switch (attempt) {
+                case SLOT_IS_HELD -> claim.get().awaitRelease();
+                case EARLIER_RUN -> retries++ == 0 && shutdown.sleepUnlessStopped(SlotClaim.STANDBY_POLL);
+                case TAKEN, NOT_ALLOWED -> false;
+            };
             if (!isWorthRetrying) {
                 break;
             }

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The run that holds a slot or a lock, as any version has stored it. A claim has the start time, and a lock has only the process ID. */
 @NullMarked
-public record Holder(@Nullable String instance, @Nullable String started, @Nullable String pid) {
+public record Holder(
+        @Nullable String instance,
+        @Nullable String started,
+        @Nullable String pid) {
     /**
      * Returns the details of a log line, followed by those of the holder. A value that names no instance is shown as it is.
      *

@@ -29,7 +29,11 @@ import org.jspecify.annotations.Nullable;
  * @param rule describes how the master was chosen
  */
 @NullMarked
-public record Election(List<MemberHealth> members, @Nullable String master, @Nullable String self, String rule) {
+public record Election(
+        List<MemberHealth> members,
+        @Nullable String master,
+        @Nullable String self,
+        String rule) {
     private static final Predicate<MemberHealth> IN_SERVICE = h -> h.state() == State.IN_SERVICE;
 
     /**

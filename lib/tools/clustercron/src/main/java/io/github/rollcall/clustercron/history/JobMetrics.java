@@ -28,23 +28,30 @@ public final class JobMetrics {
                 "overdue",
                 "1 if the last success is older than --expect-every and the job is not paused.",
                 job -> Optional.of(job.isOverdue(now) ? 1 : 0));
-        metrics.gauge("last_run_timestamp_seconds", "When the last run started.", job -> job.latest()
-                .map(run -> timestamp(run.started())));
-        metrics.gauge("last_success_timestamp_seconds", "When a run last exited with 0.", job -> job.status()
-                .map(JobStatus::lastSuccess)
-                .map(JobMetrics::timestamp));
+        metrics.gauge(
+                "last_run_timestamp_seconds",
+                "When the last run started.",
+                job -> job.latest().map(run -> timestamp(run.started())));
+        metrics.gauge(
+                "last_success_timestamp_seconds",
+                "When a run last exited with 0.",
+                job -> job.status().map(JobStatus::lastSuccess).map(JobMetrics::timestamp));
         metrics.gauge(
                 "last_lost_run_timestamp_seconds",
                 "When the newest lost run in the history started.",
                 job -> job.lastLostRun().map(run -> timestamp(run.started())));
-        metrics.gauge("last_exit_code", "The exit code of the run that ended last.", job -> job.status()
-                .map(JobStatus::lastExit));
-        metrics.gauge("last_duration_seconds", "The duration of the last run, if it has ended.", job -> job.latest()
-                .map(RunRecord::end)
-                .map(end -> JobReport.seconds(end.durationMillis())));
-        metrics.gauge("expected_interval_seconds", "The value of --expect-every.", job -> job.status()
-                .map(JobStatus::expectEveryMillis)
-                .map(JobReport::seconds));
+        metrics.gauge(
+                "last_exit_code",
+                "The exit code of the run that ended last.",
+                job -> job.status().map(JobStatus::lastExit));
+        metrics.gauge(
+                "last_duration_seconds",
+                "The duration of the last run, if it has ended.",
+                job -> job.latest().map(RunRecord::end).map(end -> JobReport.seconds(end.durationMillis())));
+        metrics.gauge(
+                "expected_interval_seconds",
+                "The value of --expect-every.",
+                job -> job.status().map(JobStatus::expectEveryMillis).map(JobReport::seconds));
         metrics.sample(metrics.header("report_timestamp_seconds", "When these metrics were written."), timestamp(now));
         return metrics.text.toString();
     }

@@ -112,11 +112,12 @@ public final class JobReport {
     /** Returns the kept output below a heading. Its lines are indented, so that they cannot imitate a row or a heading. */
     public static Optional<String> output(RunRecord run) {
         String heading = "\nOutput of the run at " + time(run.started()) + ":\n";
-        return outputOf(run).map(text -> text.replace("\r\n", "\n")
-                .replace("\r", "\\r")
-                .lines()
-                .map(line -> "  " + Printable.escape(line) + "\n")
-                .collect(Collectors.joining("", heading, "")));
+        return outputOf(run)
+                .map(text -> text.replace("\r\n", "\n")
+                        .replace("\r", "\\r")
+                        .lines()
+                        .map(line -> "  " + Printable.escape(line) + "\n")
+                        .collect(Collectors.joining("", heading, "")));
     }
 
     private static Optional<String> outputOf(RunRecord run) {

@@ -13,14 +13,23 @@ import org.jspecify.annotations.Nullable;
  * @param end null while the run is going, and if its node died
  */
 @NullMarked
-public record RunRecord(String run, String instance, Instant started, @Nullable End end) {
+public record RunRecord(
+        String run,
+        String instance,
+        Instant started,
+        @Nullable End end) {
     /**
      * How the run ended.
      *
      * @param output null if no output was kept
      * @param timedOut true if {@code --timeout} stopped the run. Versions before 0.5.0 do not record it.
      */
-    public record End(int exit, int attempts, long durationMillis, @Nullable String output, boolean timedOut) {}
+    public record End(
+            int exit,
+            int attempts,
+            long durationMillis,
+            @Nullable String output,
+            boolean timedOut) {}
 
     public RunRecord {
         Objects.requireNonNull(run);

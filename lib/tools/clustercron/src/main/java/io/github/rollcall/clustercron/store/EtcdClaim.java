@@ -22,7 +22,12 @@ import org.jspecify.annotations.Nullable;
 final class EtcdClaim implements JobStore.Claim {
     /** The value of the keys. Nodes of version 0.1.0 read {@code run}, {@code instance} and {@code started}. */
     private record Value(
-            String run, String instance, long pid, Instant started, @Nullable Instant ended, @Nullable Integer exit) {}
+            String run,
+            String instance,
+            long pid,
+            Instant started,
+            @Nullable Instant ended,
+            @Nullable Integer exit) {}
 
     /** A claim that etcd has acknowledged. */
     private record Claimed(Value value, long createRevision) {}

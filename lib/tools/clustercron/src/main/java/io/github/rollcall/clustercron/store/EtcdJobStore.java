@@ -84,8 +84,9 @@ public final class EtcdJobStore implements JobStore {
     public Listing<Job> jobs() {
         Map<String, List<EtcdEntry>> byJob = new TreeMap<>();
         for (EtcdEntry entry : etcd.all(JobKeys.JOBS)) {
-            JobKeys.jobOf(entry.key()).ifPresent(name -> byJob.computeIfAbsent(name, n -> new ArrayList<>())
-                    .add(entry));
+            JobKeys.jobOf(entry.key())
+                    .ifPresent(name ->
+                            byJob.computeIfAbsent(name, n -> new ArrayList<>()).add(entry));
         }
         Listing<Job> jobs = new Listing<>(new ArrayList<>(), new ArrayList<>());
         byJob.forEach((name, entries) -> {

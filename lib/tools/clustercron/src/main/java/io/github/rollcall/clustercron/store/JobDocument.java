@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     time, and the next run removes it.
  */
 @NullMarked
-record JobDocument(JobStatus status, List<RunEntry> entries, @Nullable Instant expires) {
+record JobDocument(
+        JobStatus status, List<RunEntry> entries, @Nullable Instant expires) {
     /**
      * One run.
      *

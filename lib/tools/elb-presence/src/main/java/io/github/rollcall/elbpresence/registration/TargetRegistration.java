@@ -136,13 +136,12 @@ public final class TargetRegistration implements Activity {
         boolean isRechecked = stage == Stage.UNCERTAIN || hasReturnedWithin(TrafficRule.VISIBLE_WITHIN);
         Duration settled = isRechecked ? min(idle, TrafficRule.VISIBLE_WITHIN) : idle;
         Duration poll = polling.nextPause();
-        Duration pause =
-                switch (health.state()) {
-                    case IN_SERVICE -> settled;
-                    case UNUSED -> min(settled, UNUSED_POLL);
-                    case ABSENT -> stage == Stage.SEEN ? min(idle, UNUSED_POLL) : poll;
-                    case INITIAL, OUT_OF_SERVICE, DRAINING, UNKNOWN -> poll;
-                };
+        Duration pause = switch (health.state()) {
+            case IN_SERVICE -> settled;
+            case UNUSED -> min(settled, UNUSED_POLL);
+            case ABSENT -> stage == Stage.SEEN ? min(idle, UNUSED_POLL) : poll;
+            case INITIAL, OUT_OF_SERVICE, DRAINING, UNKNOWN -> poll;
+        };
         return isShownAsRegistered() ? min(pause, reversal.dueIn().orElse(pause)) : pause;
     }
 

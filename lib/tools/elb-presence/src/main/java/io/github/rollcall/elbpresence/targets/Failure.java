@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param retryAt when the next attempt is made, or null if that is not known
  */
 @NullMarked
-public record Failure(RollcallException why, Failure.Kind kind, @Nullable Instant retryAt) {
+public record Failure(
+        RollcallException why, Failure.Kind kind, @Nullable Instant retryAt) {
     /** What a failure means for the daemon. */
     public enum Kind {
         /** The error can pass, or the instance may be registered, so the daemon keeps trying. */

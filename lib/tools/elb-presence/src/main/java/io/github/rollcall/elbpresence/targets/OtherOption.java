@@ -11,14 +11,13 @@ public final class OtherOption {
 
     /** Adds the suggestion if AWS did not find a load balancer or target group. Other errors are returned unchanged. */
     public static RollcallException suggest(RollcallException error) {
-        String advice =
-                switch (AwsErrors.code(error)) {
-                    case "LoadBalancerNotFound" ->
-                        "for an Application or Network Load Balancer, pass its target group with --target-group";
-                    case "TargetGroupNotFound" ->
-                        "name the target group, not the load balancer, or use --elb for a Classic Load Balancer";
-                    default -> "";
-                };
+        String advice = switch (AwsErrors.code(error)) {
+            case "LoadBalancerNotFound" ->
+                "for an Application or Network Load Balancer, pass its target group with --target-group";
+            case "TargetGroupNotFound" ->
+                "name the target group, not the load balancer, or use --elb for a Classic Load Balancer";
+            default -> "";
+        };
         return advice.isEmpty()
                 ? error
                 : RollcallException.withRemedy(

@@ -141,16 +141,19 @@ final class S3BackupStore implements BackupStore, ProbedStore {
 
     @Override
     public Optional<Backup> locate(String key) {
-        return find(key).or(() -> keysFor(key).stream()
-                .flatMap(full -> call("read s3://" + location.bucket() + "/" + full, () -> snapshot(full)).stream())
-                .findFirst());
+        return find(key)
+                .or(() -> keysFor(key).stream()
+                        .flatMap(full ->
+                                call("read s3://" + location.bucket() + "/" + full, () -> snapshot(full)).stream())
+                        .findFirst());
     }
 
     private Optional<Backup> snapshot(String key) {
-        return bucket.head(key).flatMap(head -> Backup.parse(
-                        key.substring(0, key.lastIndexOf('/') + 1), key, head.size())
-                .or(() -> digest(key, head.size())
-                        .map(digest -> new Backup(key, head.modified(), 0, 0, "unknown", digest, head.size()))));
+        return bucket.head(key)
+                .flatMap(head -> Backup.parse(key.substring(0, key.lastIndexOf('/') + 1), key, head.size())
+                        .or(() -> digest(key, head.size())
+                                .map(digest ->
+                                        new Backup(key, head.modified(), 0, 0, "unknown", digest, head.size()))));
     }
 
     private Optional<String> digest(String key, long size) {
@@ -164,14 +167,17 @@ final class S3BackupStore implements BackupStore, ProbedStore {
 
     @Override
     public Optional<Description> describe(Backup backup) {
-        return call("read the metadata of " + url(backup), () -> bucket.head(backup.key())
-                .map(head -> new Description(Provenance.of(head.metadata()), head.modified())));
+        return call(
+                "read the metadata of " + url(backup),
+                () -> bucket.head(backup.key())
+                        .map(head -> new Description(Provenance.of(head.metadata()), head.modified())));
     }
 
     @Override
     public Optional<String> read(String name) {
-        return call("read " + url() + "/" + name, () -> bucket.read(location.prefix() + name)
-                .map(S3Bucket.Text::text));
+        return call(
+                "read " + url() + "/" + name,
+                () -> bucket.read(location.prefix() + name).map(S3Bucket.Text::text));
     }
 
     @Override

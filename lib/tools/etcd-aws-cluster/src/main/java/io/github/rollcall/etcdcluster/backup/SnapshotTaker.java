@@ -67,9 +67,11 @@ class SnapshotTaker {
 
     /** Takes a snapshot without checking for a quorum, provided that the member's state passes the test. */
     Optional<Snapshot> takeIf(URI url, Predicate<EtcdMaintenance.Report> isWanted) {
-        return fromFirst(List.of(url), member -> Optional.of(member.report())
-                .filter(isWanted)
-                .map(report -> receive(member, report, report.revision(), Quorum.UNCONFIRMED)));
+        return fromFirst(
+                List.of(url),
+                member -> Optional.of(member.report())
+                        .filter(isWanted)
+                        .map(report -> receive(member, report, report.revision(), Quorum.UNCONFIRMED)));
     }
 
     /** Makes a snapshot from the database file of a member whose etcd cannot send one. */

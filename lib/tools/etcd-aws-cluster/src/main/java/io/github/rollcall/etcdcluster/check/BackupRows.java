@@ -108,9 +108,12 @@ public final class BackupRows {
             return;
         }
         list.add("restore command", backup.optional(), found -> programs.restoreCommand(found.flatMap(any -> any)));
-        list.add("space for a restore", backup.and(group, Map::entry), known -> known.getKey()
-                .map(found -> known.getValue().dataSpace(SpaceNeeded.forRestore(found.size())))
-                .orElseGet(() -> Finding.notChecked("there is no backup")));
+        list.add(
+                "space for a restore",
+                backup.and(group, Map::entry),
+                known -> known.getKey()
+                        .map(found -> known.getValue().dataSpace(SpaceNeeded.forRestore(found.size())))
+                        .orElseGet(() -> Finding.notChecked("there is no backup")));
     }
 
     /** Returns the name of the group, which is empty if the group could not be observed. */

@@ -24,17 +24,23 @@ public record GroupPermissions(Checklist list, Fact<AwsClients> aws, UnaryOperat
 
     /** Adds the row for finding an instance's group and zone, and returns a fact that is unknown if it fails. */
     public Fact<?> ownGroup() {
-        return add("autoscaling:DescribeAutoScalingInstances", clients -> AutoScalingReader.of(clients)
-                .membership(NO_INSTANCE));
+        return add(
+                "autoscaling:DescribeAutoScalingInstances",
+                clients -> AutoScalingReader.of(clients).membership(NO_INSTANCE));
     }
 
     /** Adds the rows for reading a group and its instances, and returns a fact that is unknown if one of them fails. */
     public Fact<?> instances() {
-        Fact<?> group = add("autoscaling:DescribeAutoScalingGroups", clients -> AutoScalingReader.of(clients)
-                .group("rollcall-check"));
-        return group.after(add("ec2:DescribeInstances", clients -> clients.client(Ec2Client.builder())
-                .describeInstances(request -> request.filters(
-                        Filter.builder().name("instance-id").values(NO_INSTANCE).build()))));
+        Fact<?> group = add(
+                "autoscaling:DescribeAutoScalingGroups",
+                clients -> AutoScalingReader.of(clients).group("rollcall-check"));
+        return group.after(add(
+                "ec2:DescribeInstances",
+                clients -> clients.client(Ec2Client.builder())
+                        .describeInstances(request -> request.filters(Filter.builder()
+                                .name("instance-id")
+                                .values(NO_INSTANCE)
+                                .build()))));
     }
 
     private Fact<?> add(String action, Function<AwsClients, ?> request) {

@@ -221,9 +221,11 @@ final class StoreChecks {
     }
 
     private Finding readProbe() {
-        return onObjects("s3:GetObject").probe(() -> bucket.read(probe)
-                .filter(found -> found.text().equals(PROBE_TEXT))
-                .orElseThrow(() -> AwsErrors.foreign("the store does not return the object that was just written")));
+        return onObjects("s3:GetObject")
+                .probe(() -> bucket.read(probe)
+                        .filter(found -> found.text().equals(PROBE_TEXT))
+                        .orElseThrow(
+                                () -> AwsErrors.foreign("the store does not return the object that was just written")));
     }
 
     /** A real backup is also read, because it can be archived, or encrypted with another key than the probe. */
@@ -237,8 +239,10 @@ final class StoreChecks {
     }
 
     private Finding readStart(Backup backup) {
-        return onObjects("s3:GetObject").probe(() -> bucket.read(backup.key(), 0, 1)
-                .orElseThrow(() -> new RollcallException(ExitCode.TEMPORARY, backup.key() + " has just been deleted")));
+        return onObjects("s3:GetObject")
+                .probe(() -> bucket.read(backup.key(), 0, 1)
+                        .orElseThrow(() ->
+                                new RollcallException(ExitCode.TEMPORARY, backup.key() + " has just been deleted")));
     }
 
     private Permission onObjects(String action) {

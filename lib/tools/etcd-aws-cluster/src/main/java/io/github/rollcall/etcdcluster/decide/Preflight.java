@@ -89,12 +89,16 @@ public final class Preflight {
 
     /** Returns a warning if this node's etcd has the next minor version, and a member lacks the patch release for that upgrade. */
     public Optional<Finding> earlyUpgrade(ClusterView view) {
-        return oldestMember(view).flatMap(oldest -> oldest.missingPatch().flatMap(patch -> installedVersion()
-                .filter(version -> version.series().equals(oldest.nextSeries()))
-                .map(version -> Finding.warning(
-                        "the etcd on the PATH is " + version + ", but the cluster has a member with etcd " + oldest
-                                + ", so this upgrade can crash members",
-                        "every member needs etcd " + patch + " or later first; follow " + Runbooks.UPGRADE))));
+        return oldestMember(view)
+                .flatMap(oldest -> oldest.missingPatch()
+                        .flatMap(patch -> installedVersion()
+                                .filter(version -> version.series().equals(oldest.nextSeries()))
+                                .map(version -> Finding.warning(
+                                        "the etcd on the PATH is " + version
+                                                + ", but the cluster has a member with etcd " + oldest
+                                                + ", so this upgrade can crash members",
+                                        "every member needs etcd " + patch + " or later first; follow "
+                                                + Runbooks.UPGRADE))));
     }
 
     /** Without this warning, a missing restore command would be noticed only after a total loss. */

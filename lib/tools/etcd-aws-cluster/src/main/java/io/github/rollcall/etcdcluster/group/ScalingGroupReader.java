@@ -125,20 +125,23 @@ public final class ScalingGroupReader {
     }
 
     private InstanceTypeInfo instanceType(String type) {
-        return instanceTypes.computeIfAbsent(type, unused -> AwsErrors.translate(() -> ec2.get()
-                        .describeInstanceTypes(r -> r.instanceTypesWithStrings(type))
-                        .instanceTypes())
-                .stream()
-                .findFirst()
-                .orElseThrow(() ->
-                        new RollcallException(ExitCode.UNAVAILABLE, "EC2 did not describe the instance type " + type)));
+        return instanceTypes.computeIfAbsent(
+                type,
+                unused -> AwsErrors.translate(() -> ec2.get()
+                                .describeInstanceTypes(r -> r.instanceTypesWithStrings(type))
+                                .instanceTypes())
+                        .stream()
+                        .findFirst()
+                        .orElseThrow(() -> new RollcallException(
+                                ExitCode.UNAVAILABLE, "EC2 did not describe the instance type " + type)));
     }
 
     private AutoScalingGroup describe() {
         Optional<AutoScalingGroup> found = scaling.group(name);
         if (isOwnGroup
-                && found.stream().flatMap(group -> group.instances().stream()).noneMatch(i -> i.instanceId()
-                        .equals(instanceId))) {
+                && found.stream()
+                        .flatMap(group -> group.instances().stream())
+                        .noneMatch(i -> i.instanceId().equals(instanceId))) {
             // The instance may have been attached to another group. While it is in none, its last group applies.
             String current = scaling.membership(instanceId)
                     .map(AutoScalingReader.Membership::group)

@@ -85,13 +85,15 @@ public final class BackupResolver {
     /** Returns the backup that a history was restored from, also in a store that has been copied since. */
     public Optional<Backup> parentOf(History history) {
         Provenance provenance = history.provenance();
-        return histories.named(provenance.parentName()).or(() -> Stream.concat(
-                        history.restore().flatMap(record -> record.parentBelow(store.prefix())).stream(),
-                        Stream.of(provenance.restoredFrom()))
-                .filter(key -> !key.isEmpty())
-                .distinct()
-                .flatMap(key -> store.locate(key).stream())
-                .findFirst());
+        return histories
+                .named(provenance.parentName())
+                .or(() -> Stream.concat(
+                                history.restore().flatMap(record -> record.parentBelow(store.prefix())).stream(),
+                                Stream.of(provenance.restoredFrom()))
+                        .filter(key -> !key.isEmpty())
+                        .distinct()
+                        .flatMap(key -> store.locate(key).stream())
+                        .findFirst());
     }
 
     /**

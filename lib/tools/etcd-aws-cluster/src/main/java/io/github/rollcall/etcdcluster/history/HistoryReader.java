@@ -124,9 +124,11 @@ public final class HistoryReader {
     private Optional<RecordState> readRecord(String name) {
         Optional<RecordState> state;
         try {
-            state = store.read(name).map(text -> RestoreRecord.parse(text)
-                    .<RecordState>map(Parsed::new)
-                    .orElseGet(() -> new Unreadable(store.url() + "/" + name + " is not the record of a restore")));
+            state = store.read(name)
+                    .map(text -> RestoreRecord.parse(text)
+                            .<RecordState>map(Parsed::new)
+                            .orElseGet(() ->
+                                    new Unreadable(store.url() + "/" + name + " is not the record of a restore")));
         } catch (RollcallException e) {
             if (e.isTransient()) {
                 throw e;

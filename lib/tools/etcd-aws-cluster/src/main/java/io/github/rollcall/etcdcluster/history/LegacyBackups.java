@@ -67,9 +67,11 @@ final class LegacyBackups {
         List<History> located = all.stream()
                 .filter(other -> other.group().hasRegion() && other.group().mayBe(history.group()))
                 .toList();
-        return located.stream().filter(earlier -> earlier.endedBefore(history)).anyMatch(earlier -> located.stream()
-                .noneMatch(later ->
-                        later.number() > earlier.number() && later.group().isSameAs(earlier.group())));
+        return located.stream()
+                .filter(earlier -> earlier.endedBefore(history))
+                .anyMatch(earlier -> located.stream()
+                        .noneMatch(later -> later.number() > earlier.number()
+                                && later.group().isSameAs(earlier.group())));
     }
 
     /** Returns true if a history had its last backup before another one started. At least one of them has no number. */

@@ -24,8 +24,10 @@ public record Requester(GroupId group, Function<String, GroupState> neighbors) {
 
     /** Returns a requester that looks up other groups in Auto Scaling. */
     public static Requester of(GroupId group, AutoScalingReader scaling) {
-        return new Requester(group, name -> scaling.liveGroup(name)
-                .map(found -> found.instances().isEmpty() ? GroupState.EMPTY : GroupState.HAS_INSTANCES)
-                .orElse(GroupState.DELETED));
+        return new Requester(
+                group,
+                name -> scaling.liveGroup(name)
+                        .map(found -> found.instances().isEmpty() ? GroupState.EMPTY : GroupState.HAS_INSTANCES)
+                        .orElse(GroupState.DELETED));
     }
 }

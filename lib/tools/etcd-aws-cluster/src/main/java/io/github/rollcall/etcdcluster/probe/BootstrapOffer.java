@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param obstacle why the node has no list, or null if it does not see the whole group yet
  */
 @NullMarked
-public record BootstrapOffer(@Nullable String list, String token, boolean decided, @Nullable String obstacle) {
+public record BootstrapOffer(
+        @Nullable String list,
+        String token,
+        boolean decided,
+        @Nullable String obstacle) {
     public static final String PATH = "/rollcall/first-node";
 
     public BootstrapOffer(@Nullable String list, String token, boolean decided) {

@@ -30,7 +30,10 @@ public sealed interface PeerTls {
     void apply(HttpsURLConnection connection);
 
     /** Certificate files, each of which may be absent. The certificate and the key are given together. */
-    record PemPaths(@Nullable Path cacert, @Nullable Path cert, @Nullable Path key) {
+    record PemPaths(
+            @Nullable Path cacert,
+            @Nullable Path cert,
+            @Nullable Path key) {
         public static final PemPaths NONE = new PemPaths(null, null, null);
 
         /** Takes the CA and the certificate from the fallback if they are absent here. */

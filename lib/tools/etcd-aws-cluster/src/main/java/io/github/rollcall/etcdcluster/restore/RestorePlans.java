@@ -77,8 +77,9 @@ public final class RestorePlans {
     public Optional<Origin.FromBackup> ofStarted(
             EtcdMembership founders, Optional<Backup> named, Function<History, Optional<Backup>> find) {
         Optional<Origin.FromBackup> recorded = store.ofCluster(founders.clusterId())
-                .flatMap(history -> history.restore().flatMap(restore -> named.or(() -> find.apply(history))
-                        .map(backup -> new Origin.FromBackup(backup, restore.bump(), restore.attempt()))));
+                .flatMap(history -> history.restore()
+                        .flatMap(restore -> named.or(() -> find.apply(history))
+                                .map(backup -> new Origin.FromBackup(backup, restore.bump(), restore.attempt()))));
         Stream<Origin.FromBackup> guessed = named.map(Stream::of)
                 .orElseGet(() -> store.backups().stream().limit(RECENT))
                 .flatMap(this::variants);

@@ -116,10 +116,11 @@ public final class RestoreStaging implements AutoCloseable {
 
     /** Returns the restore command's {@code --wal-dir}, which is on the same file system as etcd's. */
     Optional<Path> walDir() {
-        return Optional.ofNullable(walDir).map(wal -> wal.toAbsolutePath()
-                .resolve(FOLDER)
-                .resolve(attempt.getFileName())
-                .resolve("wal"));
+        return Optional.ofNullable(walDir)
+                .map(wal -> wal.toAbsolutePath()
+                        .resolve(FOLDER)
+                        .resolve(attempt.getFileName())
+                        .resolve("wal"));
     }
 
     /** Deletes the snapshot, and makes the restored files durable and readable for the owner of the data directory. */

@@ -214,9 +214,13 @@ public final class Restorer implements AutoCloseable {
                             + " cannot raise the revision, so clients can keep outdated keys; see "
                             + Runbooks.AFTER_RESTORE);
         }
-        data.alarms().stream().map(DatabaseSummary.Alarm::type).distinct().forEach(alarm -> Log.of(view.id())
-                .warn("the backup contains a " + alarm + " alarm, so the restored cluster rejects writes; when it has"
-                        + " started, " + remedy(alarm)));
+        data.alarms().stream()
+                .map(DatabaseSummary.Alarm::type)
+                .distinct()
+                .forEach(alarm -> Log.of(view.id())
+                        .warn("the backup contains a " + alarm
+                                + " alarm, so the restored cluster rejects writes; when it has" + " started, "
+                                + remedy(alarm)));
     }
 
     private static String remedy(String alarm) {

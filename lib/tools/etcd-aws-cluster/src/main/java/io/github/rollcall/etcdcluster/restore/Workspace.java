@@ -16,8 +16,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Workspace implements AutoCloseable {
     /** Each line of input is the ID of the running program, or is empty after that program has exited. */
-    private static final String JANITOR =
-            """
+    private static final String JANITOR = """
             trap '' HUP INT TERM
             while read -r line; do pid=$line; done
             [ -z "$pid" ] || kill -9 "$pid"

@@ -119,13 +119,12 @@ public final class ClusterJoiner implements AutoCloseable {
     }
 
     public Decision decide(ClusterView view) {
-        Decision decision =
-                switch (mode) {
-                    case START -> StartRules.decide(view);
-                    case LEAVE -> MemberRules.leave(view);
-                    case PROMOTE -> MemberRules.promote(view);
-                    case CLIENT -> MemberRules.client(view);
-                };
+        Decision decision = switch (mode) {
+            case START -> StartRules.decide(view);
+            case LEAVE -> MemberRules.leave(view);
+            case PROMOTE -> MemberRules.promote(view);
+            case CLIENT -> MemberRules.client(view);
+        };
         observer.log().report("verdict " + decision.verdict(), decision.reason());
         return decision;
     }

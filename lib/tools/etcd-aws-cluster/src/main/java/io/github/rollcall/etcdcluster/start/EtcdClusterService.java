@@ -73,8 +73,12 @@ public record EtcdClusterService(
             Mode mode, StartupPatience startup, @Nullable BackupStore store, DependencyRules dependencies) {
         Mode task = effective(mode);
         StartupPatience atBoot = task == Mode.START ? startup : new StartupPatience(Duration.ZERO);
-        return inBackground(task, store, dependencies, (log, joiner) -> new WaitPolicy(patience, atBoot, log, shutdown)
-                .untilDone(() -> joiner.run(dependencies), joiner::restoreTime));
+        return inBackground(
+                task,
+                store,
+                dependencies,
+                (log, joiner) -> new WaitPolicy(patience, atBoot, log, shutdown)
+                        .untilDone(() -> joiner.run(dependencies), joiner::restoreTime));
     }
 
     /**

@@ -115,10 +115,16 @@ public final class WatchReport implements Monitored {
                 "rollcall_etcd_coordinator",
                 "1 on the node that takes backups, removes members and defragments",
                 () -> coordination.isCoordinator() ? 1 : 0);
-        whileServing(metrics, "rollcall_etcd_members", "The number of members", etcd -> etcd.members()
-                .size());
-        whileServing(metrics, "rollcall_etcd_alarms", "The number of active etcd alarm types", etcd -> etcd.alarms()
-                .size());
+        whileServing(
+                metrics,
+                "rollcall_etcd_members",
+                "The number of members",
+                etcd -> etcd.members().size());
+        whileServing(
+                metrics,
+                "rollcall_etcd_alarms",
+                "The number of active etcd alarm types",
+                etcd -> etcd.alarms().size());
         whileServing(metrics, "rollcall_etcd_database_size_bytes", "The size of the local member's database", etcd ->
                 (double) etcd.report().size());
         whileServing(

@@ -78,14 +78,21 @@ public final class ObservedBalancerChecks {
 
     private static void zone(Checklist list, Fact<AwsClients> aws, String label, BalancerKey key) {
         String zone = key.name().substring(0, key.name().indexOf('/'));
-        list.add(label, aws, clients -> new Permission("route53:ListResourceRecordSets", arn(key, "hostedzone/" + zone))
-                .call(() -> new AwsMemberSource(clients).addresses(key))
-                .map(addresses -> Finding.ok("the hosted zone exists; addresses of the name: " + addresses.size()))
-                .orElseGet(() -> Finding.failed(
-                        ExitCode.CONFIG, "the hosted zone does not exist", "correct the label's zone ID")));
-        list.add(label + " changes", aws, clients -> new Permission("route53:GetChange", arn(key, "change/*"))
-                .probe(() -> new AwsMemberSource(clients).isInSync(key, NO_CHANGE))
-                .orWarning("a change is assumed to take 60s"));
+        list.add(
+                label,
+                aws,
+                clients -> new Permission("route53:ListResourceRecordSets", arn(key, "hostedzone/" + zone))
+                        .call(() -> new AwsMemberSource(clients).addresses(key))
+                        .map(addresses ->
+                                Finding.ok("the hosted zone exists; addresses of the name: " + addresses.size()))
+                        .orElseGet(() -> Finding.failed(
+                                ExitCode.CONFIG, "the hosted zone does not exist", "correct the label's zone ID")));
+        list.add(
+                label + " changes",
+                aws,
+                clients -> new Permission("route53:GetChange", arn(key, "change/*"))
+                        .probe(() -> new AwsMemberSource(clients).isInSync(key, NO_CHANGE))
+                        .orWarning("a change is assumed to take 60s"));
     }
 
     /** The ARNs of Route 53 have no region and no account. */

@@ -81,10 +81,15 @@ public final class PortReuseCheck {
     /** Returns the bindings that a load balancer can reach. */
     private static List<Binding> bindings(ListedContainer container, JsonNode configured) {
         List<Binding> bindings = new ArrayList<>();
-        container.bindings().forEach((port, addresses) -> addresses.stream()
-                .filter(address -> !Bindings.isLoopback(address.host()))
-                .forEach(address -> bindings.add(new Binding(
-                        container, port.protocol(), address, HostPortRange.of(configured, port, address.port())))));
+        container
+                .bindings()
+                .forEach((port, addresses) -> addresses.stream()
+                        .filter(address -> !Bindings.isLoopback(address.host()))
+                        .forEach(address -> bindings.add(new Binding(
+                                container,
+                                port.protocol(),
+                                address,
+                                HostPortRange.of(configured, port, address.port())))));
         return bindings;
     }
 

@@ -103,7 +103,9 @@ public final class PrefixChecks {
                     .distinct()
                     .sorted()
                     .forEach(prefix -> rows.add(
-                            "etcd read " + prefix, etcd, connection -> read(connection, prefix, SEE_LIMITED_ACCESS)
+                            "etcd read " + prefix,
+                            etcd,
+                            connection -> read(connection, prefix, SEE_LIMITED_ACCESS)
                                     .orWarning("a switch in class single may go unnoticed")));
             announcements.stream()
                     .map(one -> one.path().key(one.member().balancer() + "/"))

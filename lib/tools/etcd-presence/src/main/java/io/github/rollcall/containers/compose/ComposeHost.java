@@ -117,10 +117,12 @@ public record ComposeHost(
 
     @Override
     public void discard(Replica replica) {
-        docker.command("the removal of " + replica.name(), slowRequestTimeout(), client -> client.removeContainerCmd(
-                        replica.id())
-                .withRemoveVolumes(true)
-                .exec());
+        docker.command(
+                "the removal of " + replica.name(),
+                slowRequestTimeout(),
+                client -> client.removeContainerCmd(replica.id())
+                        .withRemoveVolumes(true)
+                        .exec());
     }
 
     @Override

@@ -182,9 +182,11 @@ public final class Deployment {
 
     /** Saves the log of one of these replicas, and prefers a replica that has failed. */
     private void saveEvidence(Predicate<Replica> which) {
-        service.attempt("save the log", () -> service.select(which).stream()
-                .max(Comparator.comparing(Replica::hasFailed))
-                .ifPresent(replica -> host.saveEvidence(replica).forEach(log::warn)));
+        service.attempt(
+                "save the log",
+                () -> service.select(which).stream()
+                        .max(Comparator.comparing(Replica::hasFailed))
+                        .ifPresent(replica -> host.saveEvidence(replica).forEach(log::warn)));
     }
 
     private HandoverRule observe(Handover handover) {

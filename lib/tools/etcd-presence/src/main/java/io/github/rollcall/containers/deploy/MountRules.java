@@ -24,12 +24,13 @@ record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, D
     private static final String MOUNTS = "mounts";
 
     Stream<Objection> objections() {
-        return old.stream().flatMap(replica -> Stream.of(
-                        projectFolder(replica).stream(),
-                        changedLinks(replica),
-                        lostData(replica),
-                        sharedMounts(replica))
-                .flatMap(Function.identity()));
+        return old.stream()
+                .flatMap(replica -> Stream.of(
+                                projectFolder(replica).stream(),
+                                changedLinks(replica),
+                                lostData(replica),
+                                sharedMounts(replica))
+                        .flatMap(Function.identity()));
     }
 
     /**
@@ -85,9 +86,10 @@ record MountRules(List<Replica> old, Replica release, boolean hasReplicaCount, D
     }
 
     private Stream<Objection> lostData(Replica replica) {
-        return release.mounts().stream().flatMap(next -> replica.mounts().stream()
-                .filter(before -> before.path().equals(next.path()) && !before.hasSourceOf(next))
-                .flatMap(before -> lostData(before, next).stream()));
+        return release.mounts().stream()
+                .flatMap(next -> replica.mounts().stream()
+                        .filter(before -> before.path().equals(next.path()) && !before.hasSourceOf(next))
+                        .flatMap(before -> lostData(before, next).stream()));
     }
 
     /** A new source that the file names is intended. An anonymous volume is new for each replica. */

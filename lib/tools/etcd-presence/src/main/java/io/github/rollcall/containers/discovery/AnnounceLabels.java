@@ -115,24 +115,23 @@ public final class AnnounceLabels {
         }
         BalancerKey balancer =
                 BalancerKey.parse(isByAddress ? text.substring(0, text.length() - BY_ADDRESS.length()) : text);
-        String member =
-                switch (balancer.type()) {
-                    case ALB -> {
-                        ContainerPort selected = select(port);
-                        Endpoint endpoint = reachable(selected);
-                        boolean isInstance = endpoint instanceof Endpoint.OnHost && !isByAddress;
-                        if (isInstance) {
-                            requireOnInstance(selected, endpoint);
-                        }
-                        yield new Member(isInstance ? instance() : address(endpoint), endpoint.port()).toString();
-                    }
-                    case ELB -> {
-                        // Without a port in the label, another process of the host may serve the listener's port.
-                        port.ifPresent(named -> requireOnInstance(named, reachable(named)));
-                        yield instance();
-                    }
-                    case ROUTE53 -> address(reachable(select(port.or(this::anyPort))));
-                };
+        String member = switch (balancer.type()) {
+            case ALB -> {
+                ContainerPort selected = select(port);
+                Endpoint endpoint = reachable(selected);
+                boolean isInstance = endpoint instanceof Endpoint.OnHost && !isByAddress;
+                if (isInstance) {
+                    requireOnInstance(selected, endpoint);
+                }
+                yield new Member(isInstance ? instance() : address(endpoint), endpoint.port()).toString();
+            }
+            case ELB -> {
+                // Without a port in the label, another process of the host may serve the listener's port.
+                port.ifPresent(named -> requireOnInstance(named, reachable(named)));
+                yield instance();
+            }
+            case ROUTE53 -> address(reachable(select(port.or(this::anyPort))));
+        };
         return new MemberKey(balancer, balancer.parseMember(member));
     }
 

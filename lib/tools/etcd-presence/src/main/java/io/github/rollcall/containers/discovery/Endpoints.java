@@ -45,8 +45,9 @@ record Endpoints(
         ListedContainer listed = container.listed();
         Map<ContainerPort, Endpoint> published = new HashMap<>();
         Map<ContainerPort, Endpoint> remote = new HashMap<>();
-        listed.published().ports().forEach((name, binding) -> ContainerPort.parse(name)
-                .ifPresent(port -> {
+        listed.published()
+                .ports()
+                .forEach((name, binding) -> ContainerPort.parse(name).ifPresent(port -> {
                     published.put(port, new Endpoint.OnHost(binding));
                     remote.put(
                             port,

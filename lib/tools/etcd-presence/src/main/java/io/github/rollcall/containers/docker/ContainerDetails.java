@@ -41,8 +41,11 @@ public record ContainerDetails(
             }
         }
         Set<ContainerPort> exposed = new HashSet<>();
-        inspected.path("Config").path("ExposedPorts").fieldNames().forEachRemaining(name -> ContainerPort.parse(name)
-                .ifPresent(exposed::add));
+        inspected
+                .path("Config")
+                .path("ExposedPorts")
+                .fieldNames()
+                .forEachRemaining(name -> ContainerPort.parse(name).ifPresent(exposed::add));
         return new ContainerDetails(
                 variables,
                 exposed,

@@ -85,8 +85,9 @@ public final class ConflictWatch {
 
     private void update(List<Conflict> found) {
         publisher.setConflicts(found);
-        found.stream().filter(conflict -> !known.contains(conflict)).forEach(conflict -> Log.of(conflict.container())
-                .error(conflict.sentence()));
+        found.stream()
+                .filter(conflict -> !known.contains(conflict))
+                .forEach(conflict -> Log.of(conflict.container()).error(conflict.sentence()));
         for (Conflict old : known) {
             if (found.stream()
                     .noneMatch(now -> now.container().equals(old.container())

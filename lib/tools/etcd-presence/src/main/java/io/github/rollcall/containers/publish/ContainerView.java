@@ -47,10 +47,11 @@ record ContainerView(
             }
             presence.dnsNames().forEach(name -> members.add(member("DNS " + name, lease)));
         });
-        presence.publication().ifPresent(publication -> publication
-                .notes()
-                .forEach(note ->
-                        members.add(new Status.Member("load balancers and DNS", false, false, Level.OK, "", note))));
+        presence.publication()
+                .ifPresent(publication -> publication
+                        .notes()
+                        .forEach(note -> members.add(
+                                new Status.Member("load balancers and DNS", false, false, Level.OK, "", note))));
         Level level = !problems.isEmpty() ? Level.ERROR : isInSync ? Level.OK : Level.WARNING;
         String summary = !presence.reason().isEmpty()
                 ? "not published: " + presence.reason()

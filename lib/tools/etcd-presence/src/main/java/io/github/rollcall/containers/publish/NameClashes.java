@@ -95,8 +95,10 @@ public final class NameClashes {
 
     /** Returns the keys below a prefix, without the prefix. */
     private Set<String> read(String prefix) {
-        return responses.computeIfAbsent(prefix, unused -> keysBelow.apply(prefix).stream()
-                .map(key -> key.substring(prefix.length()))
-                .collect(Collectors.toSet()));
+        return responses.computeIfAbsent(
+                prefix,
+                unused -> keysBelow.apply(prefix).stream()
+                        .map(key -> key.substring(prefix.length()))
+                        .collect(Collectors.toSet()));
     }
 }

@@ -34,12 +34,11 @@ public record LoadBalancerId(Kind kind, String region, String name) implements C
 
     /** Returns the load balancer that a key names. */
     public static LoadBalancerId of(BalancerKey key) {
-        Kind kind =
-                switch (key.type()) {
-                    case ELB -> Kind.ELB;
-                    case ALB -> Kind.ALB;
-                    case ROUTE53 -> Kind.ROUTE53;
-                };
+        Kind kind = switch (key.type()) {
+            case ELB -> Kind.ELB;
+            case ALB -> Kind.ALB;
+            case ROUTE53 -> Kind.ROUTE53;
+        };
         return new LoadBalancerId(kind, key.region(), key.name());
     }
 

@@ -170,11 +170,14 @@ public final class AnnounceCheck {
     }
 
     private void addBalancer(Checklist list, Fact<AwsClients> account, LoadBalancerId id, Key key, Fact<String> text) {
-        list.add(id + " members", account, clients -> BalancerChecks.read(apis.of(id), id)
-                .known()
-                .map(actual -> Finding.ok(
-                        "can be read; registered: " + actual.members().size()))
-                .orElseGet(() -> BalancerChecks.missing(id)));
+        list.add(
+                id + " members",
+                account,
+                clients -> BalancerChecks.read(apis.of(id), id)
+                        .known()
+                        .map(actual -> Finding.ok(
+                                "can be read; registered: " + actual.members().size()))
+                        .orElseGet(() -> BalancerChecks.missing(id)));
         if (id.kind() == LoadBalancerId.Kind.ROUTE53) {
             if (needsAws()) {
                 list.add("route53:GetChange", account, clients -> Route53Checks.changeStatus(clients, id));

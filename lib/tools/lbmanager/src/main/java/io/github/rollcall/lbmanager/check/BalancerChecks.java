@@ -35,12 +35,11 @@ final class BalancerChecks {
      * @throws RollcallException if it cannot be read or must not be changed. A denial names the action.
      */
     static Observation read(LoadBalancerApi api, LoadBalancerId id) {
-        Permission listing =
-                switch (id.kind()) {
-                    case ELB -> Permission.of("elasticloadbalancing:DescribeLoadBalancers");
-                    case ALB -> Permission.of("elasticloadbalancing:DescribeTargetGroups");
-                    case ROUTE53 -> new Permission("route53:ListResourceRecordSets", Route53Checks.zoneArn(id));
-                };
+        Permission listing = switch (id.kind()) {
+            case ELB -> Permission.of("elasticloadbalancing:DescribeLoadBalancers");
+            case ALB -> Permission.of("elasticloadbalancing:DescribeTargetGroups");
+            case ROUTE53 -> new Permission("route53:ListResourceRecordSets", Route53Checks.zoneArn(id));
+        };
         Observation observation = listing.call(() -> Observation.read(api, id));
         if (observation instanceof Observation.Failed failed) {
             // Only a target group has a second request, whose denial becomes part of the result.

@@ -96,10 +96,13 @@ public final class AwsConfiguration {
     public List<String> customEndpoints() {
         List<String> all = new ArrayList<>();
         if (!ignoresEndpoints()) {
-            environment.endpointVariables().keySet().forEach(name -> variable(name)
-                    .ifPresent(url -> all.add(name + "=" + url.value())));
-            services().forEach((name, setting) -> nestedEndpoint(setting)
-                    .ifPresent(url -> all.add(name + "=" + url.value())));
+            environment
+                    .endpointVariables()
+                    .keySet()
+                    .forEach(name -> variable(name).ifPresent(url -> all.add(name + "=" + url.value())));
+            services()
+                    .forEach((name, setting) ->
+                            nestedEndpoint(setting).ifPresent(url -> all.add(name + "=" + url.value())));
             setting(ENDPOINT_SETTING).ifPresent(url -> all.add("profile=" + url.value()));
             boto.endpoint().ifPresent(url -> all.add("boto=" + url.value()));
         }
@@ -226,8 +229,9 @@ public final class AwsConfiguration {
     }
 
     private Optional<Configured> setting(String name) {
-        return profile.setting(name).map(Configured::of).filter(found -> !found.value()
-                .isEmpty());
+        return profile.setting(name)
+                .map(Configured::of)
+                .filter(found -> !found.value().isEmpty());
     }
 
     public static String variableName(String setting) {

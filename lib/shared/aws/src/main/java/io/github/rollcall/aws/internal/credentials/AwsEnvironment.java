@@ -107,8 +107,9 @@ public final class AwsEnvironment {
      * @param overriding the variables that override the option if a script passes its own value for one of them
      */
     Optional<String> shellOption(String name, String... overriding) {
-        return property("rollcall.shell." + name).filter(value -> Stream.of(overriding)
-                .allMatch(other -> variable(other).isEmpty() || isAsInProcess(other)));
+        return property("rollcall.shell." + name)
+                .filter(value ->
+                        Stream.of(overriding).allMatch(other -> variable(other).isEmpty() || isAsInProcess(other)));
     }
 
     /** Returns false if the caller replaced this variable of the process. System properties do not override it then. */

@@ -184,8 +184,9 @@ public final class BotoFiles {
     }
 
     private Optional<Configured> ownRegion() {
-        return get("Boto", "elb_region_name").map(Configured::of).or(() -> endpoint()
-                .flatMap(host -> {
+        return get("Boto", "elb_region_name")
+                .map(Configured::of)
+                .or(() -> endpoint().flatMap(host -> {
                     Matcher aws = AWS_ENDPOINT.matcher(host.value());
                     return aws.matches() ? Optional.of(new Configured(host.source(), aws.group(1))) : Optional.empty();
                 }));

@@ -32,12 +32,15 @@ final class RoleAssumer {
     }
 
     ExpiringCredentials assume(CredentialSource.Role role, AwsCredentials caller) {
-        return call(role.arn(), () -> caller, role.source().origin(), sts -> sts.assumeRole(
-                        request -> request.roleArn(role.arn())
+        return call(
+                role.arn(),
+                () -> caller,
+                role.source().origin(),
+                sts -> sts.assumeRole(request -> request.roleArn(role.arn())
                                 .roleSessionName(sessionName(role.sessionName()))
                                 .externalId(role.externalId().orElse(null))
                                 .durationSeconds(role.seconds().orElse(null)))
-                .credentials());
+                        .credentials());
     }
 
     ExpiringCredentials assume(CredentialSource.WebIdentity role) {

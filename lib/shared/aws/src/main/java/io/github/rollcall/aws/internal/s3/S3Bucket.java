@@ -167,8 +167,8 @@ public final class S3Bucket {
     /** Reads a few bytes at an offset, or returns empty if the object does not exist. The range must be within the object. */
     public Optional<byte[]> read(String key, long offset, int length) {
         String range = "bytes=" + offset + "-" + (offset + length - 1);
-        return ifExists(
-                s3 -> s3.getObject(request -> request.bucket(name).key(key).range(range), (response, body) -> {
+        return ifExists(s3 ->
+                s3.getObject(request -> request.bucket(name).key(key).range(range), (response, body) -> {
                     byte[] bytes = receive(response, body, length + 1);
                     if (bytes.length != length) {
                         throw RetryableException.create("the response does not have the requested range");
@@ -184,8 +184,8 @@ public final class S3Bucket {
 
     /** Creates or replaces a small object with user metadata, and returns its ETag. */
     public String write(String key, String text, Map<String, String> metadata) {
-        return withRequiredEncryption(
-                () -> uploading(key, upload -> upload.text(text, request -> request.metadata(metadata))));
+        return withRequiredEncryption(() ->
+                uploading(key, upload -> upload.text(text, request -> request.metadata(metadata))));
     }
 
     /** Creates a small object, provided that the key does not exist. */

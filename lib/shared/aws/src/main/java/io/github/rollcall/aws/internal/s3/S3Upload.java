@@ -40,7 +40,8 @@ final class S3Upload {
     private static final String BINARY = "application/octet-stream";
 
     /** A request body with its checksum, and with a timeout if the usual one can be too short. */
-    private record Body(RequestBody bytes, String checksum, @Nullable AwsRequestOverrideConfiguration timeout) {
+    private record Body(
+            RequestBody bytes, String checksum, @Nullable AwsRequestOverrideConfiguration timeout) {
         static Body of(String text) {
             CRC32 crc = new CRC32();
             crc.update(text.getBytes(StandardCharsets.UTF_8));
