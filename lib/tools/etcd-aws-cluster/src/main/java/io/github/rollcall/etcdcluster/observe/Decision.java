@@ -11,9 +11,6 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The next step for a node, and the reason for it. Immutable.
- *
- * <p>Each implementation has exactly one {@link Verdict}, so that a switch expression over {@link #verdict()} is checked for
- * exhaustiveness on Java 17, which has no patterns in switches.
  */
 @NullMarked
 public sealed interface Decision {

@@ -174,51 +174,51 @@ public final class ClusterJoiner implements AutoCloseable {
     private Optional<EtcdEnvironment> execute(ClusterView view, Decision decision) {
         warn(view, decision);
         preflight.check(view, decision.verdict());
-        return switch (decision.verdict()) {
-            case NEW -> found(view, (Decision.New) decision);
-            case RESTORE -> restore(view, (Decision.Restore) decision);
-            case JOIN -> join(view, (Decision.Join) decision);
-            case REJOIN -> {
+        return switch (decision) {
+            case Decision.New founding -> found(view, founding);
+            case Decision.Restore restore -> restore(view, restore);
+            case Decision.Join join -> join(view, join);
+            case Decision.Rejoin rejoin -> {
                 age.check();
-                yield admission.start(view, ((Decision.Rejoin) decision).cluster());
+                yield admission.start(view, rejoin.cluster());
             }
-            case RESTART ->
-                Optional.of(EtcdEnvironment.ofRestart(view, ((Decision.Restart) decision).initialCluster()));
-            case UPDATE_PEER_URL -> {
+            case Decision.Restart restart -> Optional.of(EtcdEnvironment.ofRestart(view, restart.initialCluster()));
+            case Decision.UpdatePeerUrl update -> {
                 age.check();
-                changes.updatePeerUrl(view, (Decision.UpdatePeerUrl) decision);
+                changes.updatePeerUrl(view, update);
                 // If two nodes with copies of one disk do this at once, the next observation must show the later
                 // update.
                 shutdown.sleepUnlessStopped(SETTLE);
                 yield Optional.empty();
             }
-            case EJECT -> {
+            case Decision.Eject eject -> {
                 age.check();
-                changes.eject(view, (Decision.Eject) decision);
+                changes.eject(view, eject);
                 yield Optional.empty();
             }
-            case REPLACE -> {
+            case Decision.Replace replace -> {
                 age.check();
-                changes.replace(view, (Decision.Replace) decision);
+                changes.replace(view, replace);
                 yield Optional.empty();
             }
-            case LEAVE -> {
-                changes.leave(view, (Decision.Leave) decision);
+            case Decision.Leave leave -> {
+                changes.leave(view, leave);
                 yield Optional.of(EtcdEnvironment.NOTHING);
             }
-            case PROMOTE -> {
-                changes.promote(view, (Decision.Promote) decision);
+            case Decision.Promote promote -> {
+                changes.promote(view, promote);
                 yield Optional.of(EtcdEnvironment.NOTHING);
             }
-            case DONE -> Optional.of(mode == Mode.CLIENT ? EtcdEnvironment.ofClients(view) : EtcdEnvironment.NOTHING);
-            case WAIT -> {
+            case Decision.Done _ ->
+                Optional.of(mode == Mode.CLIENT ? EtcdEnvironment.ofClients(view) : EtcdEnvironment.NOTHING);
+            case Decision.Refuse refusal -> throw refusal.failure();
+            case Decision.Halt wait -> {
                 if (!admission.isPending()) {
-                    throw ((Decision.Halt) decision).failure();
+                    throw wait.failure();
                 }
                 shutdown.sleepUnlessStopped(SETTLE);
                 yield Optional.empty();
             }
-            case REFUSE -> throw ((Decision.Halt) decision).failure();
         };
     }
 
