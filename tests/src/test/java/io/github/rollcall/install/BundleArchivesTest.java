@@ -1,7 +1,6 @@
 package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.Bundles;
 import io.github.rollcall.harness.EtcdServer;
@@ -33,7 +32,6 @@ class BundleArchivesTest {
 
     @BeforeEach
     void unpack() {
-        assumeTrue(Packed.ARCHIVED, "only a bundle of JDK 25 or later has class archives");
         root = Bundles.unpack("clustercron", Packed.bundles("clustercron"), folder.resolve("some where"));
         Moto moto = Moto.shared();
         String bucket = Moto.name("archives");

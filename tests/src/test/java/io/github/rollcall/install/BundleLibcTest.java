@@ -1,7 +1,6 @@
 package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -23,7 +22,6 @@ class BundleLibcTest {
 
     @Test
     void theRuntimeAndTheNativeLibrariesOfAllToolsRunOnAmazonLinux(@TempDir Path folder) throws IOException {
-        assumeTrue(Packed.ARCHIVED, "releases are bundled with JDK 25 or later, which this machine does not have");
         Run unpack = ToolRunner.command("tar", "-C", folder.toString(), "-xzf")
                 .args(Packed.bundle("elb-presence", ".tar.gz").toString())
                 .run();

@@ -1,7 +1,6 @@
 package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.Bundles;
 import io.github.rollcall.harness.Servers;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,11 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleaseJobsTest {
     @TempDir
     private Path dist;
-
-    @BeforeEach
-    void needTheJdkOfARelease() {
-        assumeTrue(Packed.ARCHIVED, "releases are bundled with JDK 25 or later, which this machine does not have");
-    }
 
     @Test
     void everyBundleUsesItsArchivesAndDoesItsJob() throws IOException {

@@ -50,7 +50,6 @@ class ToolsOverHttpsTest {
         succeeds(aws.serving(registration()).env("ROLLCALL_JAVA_OPTIONS", "-Xlog:class+load:file=" + loaded));
 
         assertThat(moto.members(web)).containsExactly(id);
-        assumeTrue(Packed.ARCHIVED, "only from JDK 25 on");
         assertThat(Files.readAllLines(loaded))
                 .filteredOn(line -> line.matches(".* sun\\.security\\.(ssl|validator|provider\\.certpath)\\.\\w+ .*"))
                 .isNotEmpty()

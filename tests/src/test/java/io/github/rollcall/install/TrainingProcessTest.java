@@ -1,7 +1,6 @@
 package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Programs;
@@ -76,7 +75,6 @@ public class TrainingProcessTest {
     @Test
     @Tag("each-jdk")
     void anArchiveStaysWhereTheLayerAboveItFails(@TempDir Path folder) throws Exception {
-        assumeTrue(ClassArchive.AHEAD_OF_TIME, "before JDK 25 there is no layer");
         Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
         Programs.write(
                 java, "#!/bin/sh\ncase $* in *AtExit=*) exit 1 ;; esac\n/bin/touch %s/archive\n".formatted(folder));

@@ -1,7 +1,6 @@
 package io.github.rollcall.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -118,7 +117,6 @@ class BundleTest extends ElbPresenceScene {
                 .content()
                 .contains("--drain-timeout");
 
-        assumeTrue(Packed.ARCHIVED, "only from JDK 25 on");
         assertThat(Files.size(bundle)).isLessThanOrEqualTo(MOST_BYTES);
         ToolRunner strict = bare("--version").env("ROLLCALL_JAVA_OPTIONS", "-Xshare:on");
         assertThat(strict.run().exit()).isZero();

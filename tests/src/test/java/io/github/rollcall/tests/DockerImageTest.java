@@ -27,8 +27,8 @@ class DockerImageTest {
         // Builds are events and containers as well: not for those of other tests to see.
         try (DockerServer docker = DockerServer.start(Images.storageOption())) {
             new Images(docker).of("elb-presence");
-            // Where there is a class archive, it fits.
-            String strict = "--env=ROLLCALL_JAVA_OPTIONS=" + (Packed.ARCHIVED ? "-Xshare:on" : "");
+            // The class archive fits.
+            String strict = "--env=ROLLCALL_JAVA_OPTIONS=-Xshare:on";
             assertThat(docker.docker("run", "--rm", "--network", "none", strict, "elb-presence", "--version"))
                     .startsWith("elb-presence " + ToolRunner.version() + ", commit ");
             assertThat(Long.parseLong(inspect(docker, "elb-presence", ".Size"))).isLessThan(MOST_BYTES);

@@ -226,7 +226,7 @@ class InstallTest {
         assertThat(strict.exit()).as("%s", strict).isZero();
         assertThat(Files.exists(archive(shared, "clustercron").resolveSibling("layer")))
                 .as("what only --slot needs is in a layer")
-                .isEqualTo(ToolRunner.release(ToolRunner.NEWEST_JDK) >= 25);
+                .isTrue();
 
         Path nonsense = Files.writeString(folder.resolve("archive"), "nonsense");
         Run damaged = with("$here/archive", nonsense.toString())
@@ -258,8 +258,6 @@ class InstallTest {
 
     @Test
     void runsOnAnotherJdkWhenItsOwnIsGone() throws IOException {
-        assumeTrue(!ToolRunner.NEWEST_JDK.equals(Path.of(System.getProperty("java.home"))), "there is one JDK only");
-
         // In the environment JAVA_HOME is the one of this process.
         assertTellsItsVersion(with("$here/runtime", "/no/such/jdk").run());
     }
@@ -368,7 +366,6 @@ class InstallTest {
     })
     void aDiskThatWillNotDoLeavesNothingHalfDone(String disk, int exit, String reason) {
         // What is recorded fits on the disk, but not the archive that another JVM then makes of it.
-        assumeTrue(exit != 0 || ToolRunner.release(ToolRunner.NEWEST_JDK) >= 25, "here both would fit");
         Run run = ownProcess("one")
                 .under(
                         "unshare",

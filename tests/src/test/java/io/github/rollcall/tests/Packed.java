@@ -2,7 +2,6 @@ package io.github.rollcall.tests;
 
 import io.github.rollcall.harness.Bundles;
 import io.github.rollcall.harness.Servers;
-import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,9 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Bundles of a tool, made once for all tests, and plain JBang. */
 public final class Packed {
-    /** Before, an archive of classes would not fit where a bundle is unpacked. */
-    public static final boolean ARCHIVED = ToolRunner.release(ToolRunner.NEWEST_JDK) >= 25;
-
     private static final Map<String, Path> BUNDLES = new ConcurrentHashMap<>();
 
     private Packed() {}

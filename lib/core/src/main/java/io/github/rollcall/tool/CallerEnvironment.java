@@ -144,9 +144,7 @@ public final class CallerEnvironment {
 
     /** Returns the encoding in which the JDK reads and writes environment variables. */
     private static Charset environmentCharset() {
-        return Runtime.version().feature() < 18
-                ? Charset.defaultCharset()
-                : Charset.forName(System.getProperty("sun.jnu.encoding", StandardCharsets.UTF_8.name()));
+        return Charset.forName(System.getProperty("sun.jnu.encoding", StandardCharsets.UTF_8.name()));
     }
 
     /** Undoes the changes that the launcher recorded individually. This is the fallback on systems without /proc. */

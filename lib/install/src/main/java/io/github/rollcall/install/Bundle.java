@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Bundle {
     /** Of the runtime: what jdeps finds in the tools' jars, but for windows and the compiler, which no tool uses. */
     static final String MODULES =
-            "java.naming,java.security.jgss,java.sql,jdk.httpserver,jdk.jfr,jdk.net,jdk.unsupported,"
-                    // Found by name at run time only; part of java.base since JDK 22.
-                    + "jdk.crypto.ec";
+            "java.naming,java.security.jgss,java.sql,jdk.httpserver,jdk.jfr,jdk.net,jdk.unsupported";
     /** This option of jlink leaves out native debug symbols. The modules of Debian 13's JDK 25 contain more than 700 MB of them. */
     static final String WITHOUT_DEBUG_FILES = "--exclude-files=**.debuginfo,**.diz";
     /** As Debian and Docker name it. */

@@ -6,13 +6,12 @@ import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The archive of the classes that a tool loads in training, which makes the tool start faster. On JDK 25 and later it is an
- * ahead-of-time cache (JEP 483 and 514), and before that a class data archive (JEP 310).
+ * The archive of the classes that a tool loads in training, which makes the tool start faster. It is an ahead-of-time cache
+ * (JEP 483 and 514), which stays valid when it is moved.
  *
  * <p>The JVM links every class of an ahead-of-time cache at each start, whether it is used or not. Classes that few runs need are
  * therefore in a layer above the cache (JEP 350), from which they are loaded on demand. Turning the linking off with
@@ -38,9 +37,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record ClassArchive(String tool, Path folder, Launcher.Location location) {
-    /** True if this JDK makes ahead-of-time caches, which stay valid when they are moved. */
-    static final boolean AHEAD_OF_TIME = Runtime.version().feature() >= 25;
-
     /** Only G1, with enough memory, can write objects to an archive. Any collector can read them later. */
     static final List<String> MAKING = List.of("-XX:-UseSerialGC", "-XX:+UseG1GC", "-Xmx512m");
 
@@ -73,25 +69,15 @@ record ClassArchive(String tool, Path folder, Launcher.Location location) {
     private void record(JavaCommand command, TrainingProcess training) throws IOException, InterruptedException {
         TrainingPlan plan = TrainingPlan.of(tool);
         String archive = folder + "/archive";
-        if (AHEAD_OF_TIME) {
-            // Only the second-tier compiler uses method profiles, and a short run is slower with that compiler.
-            String[] noProfiles = {"-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTRecordTraining"};
-            training.run(command.with("-XX:AOTCacheOutput=" + archive).with(noProfiles), plan.usual());
-            if (!Files.exists(Path.of(archive))) {
-                // A second JVM assembles the cache. If it fails, the recording JVM still exits with 0.
-                throw new IOException("the JVM could not write the archive; check the disk space, or use -v");
-            }
-            if (!plan.seldom().isEmpty()) {
-                recordLayer(command, training, plan.seldom());
-            }
-        } else {
-            // -XX:ArchiveClassesAtExit would need one step only, but the JVM crashes if such an archive is truncated.
-            String classes = folder + "/training/classes";
-            List<String> runs = new ArrayList<>(plan.seldom());
-            runs.addAll(plan.usual());
-            training.run(command.with("-XX:DumpLoadedClassList=" + classes), runs);
-            String[] dump = {"-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + archive};
-            training.run(command.with(MAKING.toArray(String[]::new)).with(dump), List.of());
+        // Only the second-tier compiler uses method profiles, and a short run is slower with that compiler.
+        String[] noProfiles = {"-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTRecordTraining"};
+        training.run(command.with("-XX:AOTCacheOutput=" + archive).with(noProfiles), plan.usual());
+        if (!Files.exists(Path.of(archive))) {
+            // A second JVM assembles the cache. If it fails, the recording JVM still exits with 0.
+            throw new IOException("the JVM could not write the archive; check the disk space, or use -v");
+        }
+        if (!plan.seldom().isEmpty()) {
+            recordLayer(command, training, plan.seldom());
         }
     }
 

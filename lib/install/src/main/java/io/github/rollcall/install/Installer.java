@@ -80,7 +80,7 @@ public final class Installer {
         try (FileChannel lock = lock(lib)) {
             Path replacedLib = libInUse(tool);
             obsoleteLib = previousLib(tool).filter(folder -> !isSame(folder, lib) && !isSame(folder, replacedLib));
-            // An archive of JDK 17 is for the jars' real path.
+            // A class archive records the jars' real path.
             Path versions = Folders.make(lib.resolve(versions(tool))).toRealPath();
             Path root = versions.resolve(String.valueOf(number(current(tool)) + 1));
             // One that was killed may have left it.

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Runs other programs to their end. */
 final class Program {
-    /** ETXTBSY, as JDK 17 and JDK 25 report it. */
+    /** ETXTBSY, as the JDK reports it. */
     private static final Pattern TEXT_FILE_BUSY = Pattern.compile("error(=|: )26\\b");
 
     private static final int BUSY_ATTEMPTS = 100;

@@ -1,6 +1,5 @@
 package io.github.rollcall.install;
 
-import io.github.rollcall.tool.Log;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -39,13 +38,7 @@ record ToolFolder(Path root, String tool) {
         }
         JavaCommand command = new JavaCommand(lib.resolve("runtime"), built.options(), jars, built.mainClass())
                 .with("-Djna.boot.library.path=" + folder + "/");
-        if (location == Launcher.Location.FIXED || ClassArchive.AHEAD_OF_TIME) {
-            command = new ClassArchive(tool, lib, location).train(command);
-        } else {
-            Log.of(tool)
-                    .warn("has no class archive and will start slowly; to include one in the bundle, set JAVA_HOME to"
-                            + " JDK 25 or later");
-        }
+        command = new ClassArchive(tool, lib, location).train(command);
         Launcher.write(root, tool, note, location, command);
         ManualPage.write(command, tool, root);
         Folders.share(root);

@@ -1,7 +1,6 @@
 package io.github.rollcall.tool.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.Authority;
 import io.github.rollcall.harness.Ports;
@@ -40,7 +39,6 @@ class KeyExchangeTest {
 
     @Test
     void theSharedSocketsDifferFromTheDefaultOnlyInThatOrder() throws Exception {
-        assumeTrue(Runtime.version().feature() >= 20, "an older JDK has no parameter for groups");
         HttpsURLConnection https =
                 (HttpsURLConnection) URI.create("https://localhost/").toURL().openConnection();
         try (SSLSocket standard = (SSLSocket) https.getSSLSocketFactory().createSocket()) {
@@ -59,14 +57,12 @@ class KeyExchangeTest {
     @CsvSource({"TLSv1.3, secp256r1", "TLSv1.3, secp384r1", "TLSv1.3, x25519", "TLSv1.2, secp256r1"})
     @Tag(Tier.SLOW)
     void aServerWithOnlyOneGroupIsReached(String protocol, String group) throws Exception {
-        assumeTrue(Runtime.version().feature() >= 20, "an older JDK has no parameter for groups");
         SSLContext context = Authority.shared().contextFor("localhost");
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (SSLServerSocket server = (SSLServerSocket) Ports.listen(context.getServerSocketFactory(), 1)) {
             SSLParameters restricted = server.getSSLParameters();
             restricted.setProtocols(new String[] {protocol});
-            Object onlyGroup = new String[] {group};
-            SSLParameters.class.getMethod("setNamedGroups", String[].class).invoke(restricted, onlyGroup);
+            restricted.setNamedGroups(new String[] {group});
             server.setSSLParameters(restricted);
             FutureTask<Integer> received = new FutureTask<>(() -> {
                 try (var accepted = server.accept()) {
@@ -88,7 +84,7 @@ class KeyExchangeTest {
         }
     }
 
-    private static String[] groups(SSLSocket socket) throws ReflectiveOperationException {
-        return (String[]) SSLParameters.class.getMethod("getNamedGroups").invoke(socket.getSSLParameters());
+    private static String[] groups(SSLSocket socket) {
+        return socket.getSSLParameters().getNamedGroups();
     }
 }

@@ -15,25 +15,15 @@ class LaunchMechanismTest {
     Path folder;
 
     @ParameterizedTest
-    @CsvSource({
-        "17,0,true",
-        "19,0,true",
-        "20,0,false",
-        "24,0,false",
-        "25,0,true",
-        "26,1,true",
-        "17,2,false",
-        "25,2,false"
-    })
-    void forksUnlessTheJdkOrTheKernelWouldHarmTheChild(int jdk, int overcommit, boolean expected) throws IOException {
+    @CsvSource({"0,true", "1,true", "2,false"})
+    void forksUnlessTheKernelAccountsStrictly(int overcommit, boolean expected) throws IOException {
         Path file = Files.writeString(folder.resolve("overcommit_memory"), overcommit + "\n");
 
-        assertThat(LaunchMechanism.canFork(jdk, file.toString())).isEqualTo(expected);
+        assertThat(LaunchMechanism.canFork(file.toString())).isEqualTo(expected);
     }
 
     @Test
     void forksIfTheKernelsSettingIsHidden() {
-        assertThat(LaunchMechanism.canFork(25, folder.resolve("hidden").toString()))
-                .isTrue();
+        assertThat(LaunchMechanism.canFork(folder.resolve("hidden").toString())).isTrue();
     }
 }

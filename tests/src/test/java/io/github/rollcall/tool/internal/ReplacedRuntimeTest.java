@@ -52,7 +52,6 @@ class ReplacedRuntimeTest {
 
     @Test
     void aToolStartsProcessesAfterItsRuntimeIsGone() throws IOException {
-        assumeTrue(Runtime.version().feature() < 20 || Runtime.version().feature() > 24);
         assumeTrue(
                 !Files.readAllLines(Path.of("/proc/sys/vm/overcommit_memory")).contains("2"));
 

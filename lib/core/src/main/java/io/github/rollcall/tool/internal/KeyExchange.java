@@ -16,32 +16,21 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class KeyExchange {
-    /** This release introduced the methods of {@link SSLParameters} for groups. */
-    private static final int FIRST_JDK = 20;
-
     private KeyExchange() {}
 
     /**
      * Applies the order to the parameters of a connection.
      *
-     * @return false if the parameters are unchanged, because the user has chosen the groups or the JDK is too old
+     * @return false if the parameters are unchanged, because the user has chosen the groups or their order needs no change
      */
     public static boolean reorder(SSLParameters parameters) {
-        if (Runtime.version().feature() < FIRST_JDK || System.getProperty("jdk.tls.namedGroups") != null) {
+        if (System.getProperty("jdk.tls.namedGroups") != null) {
             return false;
         }
-        try {
-            String[] offered =
-                    (String[]) SSLParameters.class.getMethod("getNamedGroups").invoke(parameters);
-            Optional<List<String>> groups = offered == null ? Optional.empty() : reordered(List.of(offered));
-            if (groups.isPresent()) {
-                Object names = groups.get().toArray(new String[0]);
-                SSLParameters.class.getMethod("setNamedGroups", String[].class).invoke(parameters, names);
-            }
-            return groups.isPresent();
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("SSLParameters lacks the methods for named groups", e);
-        }
+        Optional<List<String>> groups =
+                Optional.ofNullable(parameters.getNamedGroups()).flatMap(offered -> reordered(List.of(offered)));
+        groups.ifPresent(names -> parameters.setNamedGroups(names.toArray(String[]::new)));
+        return groups.isPresent();
     }
 
     /** Returns the new order, or empty if P-256 is the first choice or does not precede P-384. */

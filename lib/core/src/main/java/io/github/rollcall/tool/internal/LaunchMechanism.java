@@ -17,27 +17,22 @@ public final class LaunchMechanism {
     private LaunchMechanism() {}
 
     /**
-     * Selects {@code FORK} if it is safe and the user has selected nothing. The JDK reads the choice only once. JDK 17 does so when it
-     * starts its first process, but JDK 25 already does so at the first call of {@link System#getenv}.
+     * Selects {@code FORK} if it is safe and the user has selected nothing. The JDK reads the choice only once, at the first
+     * call of {@link System#getenv}.
      */
     public static void choose() {
-        if (System.getProperty(PROPERTY) == null && canFork(Runtime.version().feature(), OVERCOMMIT_MODE)) {
+        if (System.getProperty(PROPERTY) == null && canFork(OVERCOMMIT_MODE)) {
             System.setProperty(PROPERTY, "FORK");
         }
     }
 
-    static boolean canFork(int jdk, String overcommitFile) {
-        // On JDK 20 to 24, FORK leaves SIGQUIT blocked in the child, unlike the default (JDK-8357683).
-        return (jdk < 20 || jdk > 24) && !isStrict(overcommitFile);
-    }
-
     /** With strict accounting, Linux refuses a fork unless it can reserve the JVM's memory a second time. */
-    private static boolean isStrict(String overcommitFile) {
+    static boolean canFork(String overcommitFile) {
         try (InputStream mode = new FileInputStream(overcommitFile)) {
-            return mode.read() == '2';
+            return mode.read() != '2';
         } catch (IOException e) {
             // A unit can hide the file. Strict accounting is not the kernel's default.
-            return false;
+            return true;
         }
     }
 }

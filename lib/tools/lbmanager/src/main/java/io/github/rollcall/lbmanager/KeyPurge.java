@@ -55,10 +55,10 @@ public final class KeyPurge {
      *
      * @return 0, or {@link ExitCode#TEMPORARY} if the user did not confirm
      */
-    @SuppressWarnings("SystemConsoleNull") // The check covers both behaviors of the JDK.
+    @SuppressWarnings("SystemConsoleNull") // Java 25 has no console if a stream is redirected.
     public int confirmAndRun(PrintStream out) {
         Console console = System.console();
-        if (console == null || !isTerminal(console) || !TypedCommand.isThisProcess()) {
+        if (console == null || !TypedCommand.isThisProcess()) {
             return run(out);
         }
         return confirmAndRun(out, question -> {
@@ -78,15 +78,6 @@ public final class KeyPurge {
             }
         }
         return run(out);
-    }
-
-    /** Java 22 to 24 return a console even if the streams are redirected. They added a method to tell the difference. */
-    private static boolean isTerminal(Console console) {
-        try {
-            return Objects.equals(Console.class.getMethod("isTerminal").invoke(console), true);
-        } catch (ReflectiveOperationException beforeJava22) {
-            return true;
-        }
     }
 
     /** Returns one sentence per load balancer that has keys. */

@@ -35,16 +35,12 @@ final class Prelude {
             "Stream<String> lines() { return new BufferedReader(new InputStreamReader(System.in)).lines(); }",
             "Stream<String> lines(String file) throws IOException { return Files.lines(Path.of(file)); }");
 
-    /** From this version on, JShell imports the whole module {@code java.base} by default. */
-    private static final int MODULE_IMPORTS = 25;
-
     private Prelude() {}
 
     static List<String> snippets() {
         List<String> snippets = new ArrayList<>();
-        if (Runtime.version().feature() >= MODULE_IMPORTS) {
-            snippets.add("import module java.base;");
-        }
+        // JShell imports this module by default.
+        snippets.add("import module java.base;");
         PACKAGES.forEach(name -> snippets.add("import " + name + ".*;"));
         snippets.add("import io.github.rollcall.tool.RollcallException;");
         snippets.addAll(METHODS);

@@ -13,8 +13,6 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The command that runs alongside the daemon. Its exit stops the daemon. Thread-safe.
- *
- * <p>Before JDK 21, the command starts with SIGQUIT blocked and may ignore {@code kill -QUIT}.
  */
 @NullMarked
 final class SupervisedCommand {
