@@ -34,21 +34,20 @@
     <!-- What the tools name as theirs: ./jbang and a release give it. -->
     <rollcall.commit>unknown</rollcall.commit>
     <awssdk.version>2.59.7</awssdk.version>
-    <!-- The classic load balancer module did not resolve at the version above. This version is tested with that SDK core. -->
-    <awssdk.classic.version>2.41.18</awssdk.classic.version>
     <prometheus.version>1.10.0</prometheus.version>
     <docker-java.version>3.7.1</docker-java.version>
     <!--
       HttpClient and its Docker transport are neither managed here nor part of rollcall-all, because that would change the
       versions that users' scripts get. The module etcd-presence names both.
     -->
-    <httpclient5.version>5.6.5</httpclient5.version>
+    <!-- docker-java calls a constructor that HttpClient 5.7 does not have. -->
+    <httpclient5.version>5.6.6</httpclient5.version>
     <jetcd.version>0.8.7</jetcd.version>
     <protobuf.version>4.37.1</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <guava.version>33.8.0-jre</guava.version>
-    <vertx.version>5.1.10</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
   </properties>
 
   <dependencyManagement>
@@ -134,7 +133,7 @@
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>elasticloadbalancing</artifactId>
-        <version>${awssdk.classic.version}</version>
+        <version>${awssdk.version}</version>
         <exclusions>
           <exclusion>
             <groupId>software.amazon.awssdk</groupId>
@@ -514,7 +513,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           </configuration>
@@ -621,7 +620,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-gpg-plugin</artifactId>
-            <version>3.2.7</version>
+            <version>3.2.8</version>
             <executions>
               <execution>
                 <phase>verify</phase>
@@ -634,7 +633,7 @@
           <plugin>
             <groupId>org.sonatype.central</groupId>
             <artifactId>central-publishing-maven-plugin</artifactId>
-            <version>0.8.0</version>
+            <version>0.12.0</version>
             <extensions>true</extensions>
           </plugin>
         </plugins>

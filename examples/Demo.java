@@ -15,7 +15,7 @@
 //DEPS software.amazon.awssdk:route53
 //DEPS software.amazon.awssdk:s3
 //DEPS software.amazon.awssdk:url-connection-client
-//DEPS org.awaitility:awaitility:4.3.0
+//DEPS org.awaitility:awaitility:4.4.1
 //SOURCES demo/ClusterParts.java
 //SOURCES demo/Commands.java
 //SOURCES demo/Fleet.java

@@ -101,7 +101,7 @@
     <dependency>
       <groupId>org.wiremock</groupId>
       <artifactId>wiremock</artifactId>
-      <version>3.13.2</version>
+      <version>3.13.3</version>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
@@ -130,14 +130,14 @@
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
-      <version>4.53.0</version>
+      <version>4.55.0</version>
       <scope>test</scope>
     </dependency>
     <!-- Only the script in it, which Selenium runs. -->
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>selenium</artifactId>
-      <version>4.10.2</version>
+      <version>4.14.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -161,7 +161,7 @@
     <dependency>
       <groupId>com.github.siom79.japicmp</groupId>
       <artifactId>japicmp</artifactId>
-      <version>0.27.0</version>
+      <version>1.1.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -261,7 +261,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>
-            <version>3.8.1</version>
+            <version>3.11.0</version>
             <executions>
               <execution>
                 <phase>generate-test-resources</phase>
@@ -285,7 +285,7 @@
         <dependency>
           <groupId>org.pitest</groupId>
           <artifactId>pitest-command-line</artifactId>
-          <version>1.30.2</version>
+          <version>1.31.0</version>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -300,7 +300,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>
-            <version>3.8.1</version>
+            <version>3.11.0</version>
             <executions>
               <execution>
                 <phase>generate-test-resources</phase>

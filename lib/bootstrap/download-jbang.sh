@@ -32,7 +32,7 @@ fetch_jbang() {
   </dependencies>
 </project>
 POM
-      maven "$new" -f "$new/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies \
+      maven "$new" -f "$new/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies \
         -DincludeScope=runtime "-DoutputDirectory=$new/lib"
       chmod 755 "$new"
       mv "$new" "$home"

@@ -15,8 +15,8 @@
 //DEPS software.amazon.awssdk:url-connection-client
 //DEPS io.prometheus:prometheus-metrics-core
 //DEPS io.prometheus:prometheus-metrics-exposition-textformats
-//DEPS org.wiremock:wiremock:3.13.2
-//DEPS org.awaitility:awaitility:4.3.0
+//DEPS org.wiremock:wiremock:3.13.3
+//DEPS org.awaitility:awaitility:4.4.1
 //SOURCES ../src/main/java/io/github/rollcall/harness/*.java
 //SOURCES ../src/main/java/io/github/rollcall/harness/aws/*.java
 //SOURCES ../src/main/java/io/github/rollcall/harness/traffic/*.java

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   The linters and the type checker that NewCodeTest runs. tests/servers copies them into the cache folder, so that their
-  dependencies stay off the tests' class path. These are the last releases of Error Prone and Checkstyle that run on JDK 17.
+  dependencies stay off the tests' class path.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
@@ -13,7 +13,7 @@
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_core</artifactId>
-      <version>2.42.0</version>
+      <version>2.54.0</version>
     </dependency>
     <dependency>
       <groupId>com.uber.nullaway</groupId>
@@ -23,7 +23,7 @@
     <dependency>
       <groupId>com.puppycrawl.tools</groupId>
       <artifactId>checkstyle</artifactId>
-      <version>12.3.1</version>
+      <version>14.6.0</version>
     </dependency>
   </dependencies>
 </project>

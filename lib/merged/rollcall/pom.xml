@@ -81,7 +81,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
         <configuration>
           <includeGroupIds>io.github.rollcall</includeGroupIds>
           <excludes>META-INF/MANIFEST.MF,META-INF/maven/**</excludes>
@@ -244,7 +244,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
+            <version>3.12.0</version>
             <configuration>
               <sourcepath>${rollcall.api}</sourcepath>
               <notimestamp>true</notimestamp>

@@ -135,7 +135,7 @@ class ModulesTest {
                 .toList();
 
         ToolRunner.Run maven = ToolRunner.command("mvn", "-B", "-ntp", "-Dmaven.repo.local=" + Servers.repository())
-                .args("org.apache.maven.plugins:maven-dependency-plugin:3.8.1:tree")
+                .args("org.apache.maven.plugins:maven-dependency-plugin:3.11.0:tree")
                 .env("MAVEN_OPTS", "-XX:TieredStopAtLevel=1")
                 .start(folder, "");
 
