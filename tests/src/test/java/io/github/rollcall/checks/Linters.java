@@ -129,7 +129,24 @@ final class Linters {
                         .args("-XDcompilePolicy=simple", "--should-stop=ifError=FLOW")
                         .args("-cp", classPath + ":" + classes, "-d", classes.toString())
                         .args(checks),
-                files);
+                withoutShellLines(files, classes.resolve("scripts")));
+    }
+
+    /** Replaces each JBang script with a copy whose first line is empty, because Error Prone takes that line for misplaced Javadoc. */
+    private static List<String> withoutShellLines(List<String> files, Path copies) throws IOException {
+        List<String> sources = new ArrayList<>();
+        for (String file : files) {
+            String text = Files.readString(ToolRunner.root().resolve(file));
+            if (text.startsWith("///usr/")) {
+                Path copy = Path.of(copies.toString(), file);
+                Files.createDirectories(copy.getParent());
+                sources.add(Files.writeString(copy, text.substring(text.indexOf('\n')))
+                        .toString());
+            } else {
+                sources.add(file);
+            }
+        }
+        return sources;
     }
 
     /** Passes the files in an argument list, and waits for the end of the run. */
