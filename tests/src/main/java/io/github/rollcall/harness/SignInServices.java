@@ -191,28 +191,28 @@ public final class SignInServices implements AutoCloseable {
         if (exchange.getRequestHeaders().containsKey("Authorization")) {
             return error(400, "ValidationException", "these requests are not signed");
         }
-        switch (path) {
+        return switch (path) {
             case "/federation/credentials" -> {
                 String bearer = Objects.toString(exchange.getRequestHeaders().getFirst("x-amz-sso_bearer_token"), "");
                 if (!bearer.startsWith("access") || !tokens.contains(bearer)) {
-                    return error(401, "UnauthorizedException", "Session token not found or invalid");
+                    yield error(401, "UnauthorizedException", "Session token not found or invalid");
                 }
                 Map<String, Object> role = credentials("ASIA" + query.get("account_id") + query.get("role_name"));
                 role.put("expiration", Instant.now().plusSeconds(3600).toEpochMilli());
-                return ok(Map.of("roleCredentials", role));
+                yield ok(Map.of("roleCredentials", role));
             }
             case "/client/register" -> {
                 long expiry = Instant.now().plus(Duration.ofDays(30)).getEpochSecond();
-                return ok(Map.of("clientId", "client", "clientSecret", SECRET, "clientSecretExpiresAt", expiry));
+                yield ok(Map.of("clientId", "client", "clientSecret", SECRET, "clientSecretExpiresAt", expiry));
             }
             case "/authorize", "/v1/authorize" -> {
                 String back = query.get("redirect_uri") + "?code=" + token("code") + "&state=" + query.get("state");
                 exchange.getResponseHeaders().set("Location", back);
-                return new Response(302, "", "signed in");
+                yield new Response(302, "", "signed in");
             }
             case "/token" -> {
                 JsonObject request = JsonParser.parseString(body).getAsJsonObject();
-                return text(request, "clientSecret").equals(SECRET) && redeem(request)
+                yield text(request, "clientSecret").equals(SECRET) && redeem(request)
                         ? ok(Map.of(
                                 "accessToken",
                                 token("access"),
@@ -224,9 +224,9 @@ public final class SignInServices implements AutoCloseable {
             }
             case "/v1/token" -> {
                 if (!isProof(Objects.toString(exchange.getRequestHeaders().getFirst("DPoP"), ""))) {
-                    return error(400, "ValidationException", "INVALID_REQUEST");
+                    yield error(400, "ValidationException", "INVALID_REQUEST");
                 }
-                return redeem(JsonParser.parseString(body).getAsJsonObject())
+                yield redeem(JsonParser.parseString(body).getAsJsonObject())
                         ? ok(Map.of(
                                 "accessToken", credentials(CONSOLE_KEY),
                                 "tokenType", "aws_sigv4",
@@ -235,10 +235,8 @@ public final class SignInServices implements AutoCloseable {
                                 "idToken", idToken()))
                         : error(401, "AccessDeniedException", "TOKEN_EXPIRED");
             }
-            default -> {
-                return error(404, "UnknownOperationException", path);
-            }
-        }
+            default -> error(404, "UnknownOperationException", path);
+        };
     }
 
     private boolean redeem(JsonObject request) {

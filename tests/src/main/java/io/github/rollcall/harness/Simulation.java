@@ -157,7 +157,7 @@ public final class Simulation implements AutoCloseable {
             after(limit, wake);
         }
         for (CompletableFuture<?> event : awaited) {
-            var unused = event.whenComplete((result, error) -> after(Duration.ZERO, wake));
+            var _ = event.whenComplete((result, error) -> after(Duration.ZERO, wake));
         }
         schedulerTurn.release();
         task.turn.acquireUninterruptibly();

@@ -63,7 +63,7 @@ class ListenersTest {
                 String name = file.getFileName().toString();
                 if (!RULE.contains(name)) {
                     otherListeners(Files.readString(file))
-                            .forEach(listener -> found.computeIfAbsent(name, unused -> new ArrayList<>())
+                            .forEach(listener -> found.computeIfAbsent(name, _ -> new ArrayList<>())
                                     .add(listener));
                 }
             }
@@ -97,7 +97,7 @@ class ListenersTest {
                 .flatMap(call -> call.matcher(source).results())
                 .map(MatchResult::group)
                 .filter(statement -> !statement.contains("Ports.") || statement.contains("(0"));
-        return Stream.concat(calls, PORT_ZERO.matcher(source).results().map(unused -> "port 0"))
+        return Stream.concat(calls, PORT_ZERO.matcher(source).results().map(_ -> "port 0"))
                 .toList();
     }
 }

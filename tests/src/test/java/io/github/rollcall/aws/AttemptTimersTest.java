@@ -20,7 +20,7 @@ class AttemptTimersTest {
         };
         try {
             for (int i = 0; i < 8; i++) {
-                var unused = AttemptTimers.SHARED.schedule(abort, 0, TimeUnit.SECONDS);
+                var _ = AttemptTimers.SHARED.schedule(abort, 0, TimeUnit.SECONDS);
             }
 
             assertThat(begun.await(ToolRun.PATIENCE.toSeconds(), TimeUnit.SECONDS))

@@ -38,22 +38,6 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * keeps their stored data. It is not part of the suite. Run it after a release: {@code tests/run -Dtest=ReleaseRecorder}.
  */
 class ReleaseRecorder {
-    /** Leaves out a member that is held, a member that a job took out, and the second member of an interrupted loop. */
-    private static final String RECORDS_WITH_FIELDS = """
-            var timeout = Duration.ofMinutes(2);
-            rc.takeOut("10.0.0.1");
-            try (var master = Rollcall.open("--instance-id=i-1", "--endpoints=%s")) {
-                master.onMaster("tg/fleet", "patch", timeout, () -> master.whileOut("10.0.0.2", () -> master.run("false")));
-            } catch (RuntimeException expected) {
-            }
-            for (var id : List.of("10.0.0.3", "10.0.0.4")) {
-                var registrations = rc.registrations(id);
-                rc.takeOut(registrations, timeout);
-                rc.run("test", id, "=", "10.0.0.3");
-                rc.putBack(registrations, timeout);
-            }
-            """;
-
     @Test
     void recordThePreviousRelease(@TempDir Path folder) throws Exception {
         assertThat(Servers.areNewest())
@@ -106,7 +90,7 @@ class ReleaseRecorder {
         }
         recordMembersThatAreOut(StoredScriptRecordsTest.SCRIPT, 2, folder, to.resolve("members-out"));
         try (EtcdServer etcd = EtcdServer.start("--enable-v2")) {
-            String script = RECORDS_WITH_FIELDS.formatted(etcd.url());
+            String script = recordsWithFields(etcd);
             recordMembersThatAreOut(script, 3, folder, to.resolve("members-out-with-fields"));
         }
         recordDnsChanges(tools.get("lbmanager"), to);
@@ -310,5 +294,23 @@ class ReleaseRecorder {
                 interfaces.addCommand(tool, new CommandLine(control).getCommandSpec());
             }
         }
+    }
+
+    /** Leaves out a member that is held, a member that a job took out, and the second member of an interrupted loop. */
+    private static String recordsWithFields(EtcdServer etcd) {
+        return """
+                var timeout = Duration.ofMinutes(2);
+                rc.takeOut("10.0.0.1");
+                try (var master = Rollcall.open("--instance-id=i-1", "--endpoints=%s")) {
+                    master.onMaster("tg/fleet", "patch", timeout, () -> master.whileOut("10.0.0.2", () -> master.run("false")));
+                } catch (RuntimeException expected) {
+                }
+                for (var id : List.of("10.0.0.3", "10.0.0.4")) {
+                    var registrations = rc.registrations(id);
+                    rc.takeOut(registrations, timeout);
+                    rc.run("test", id, "=", "10.0.0.3");
+                    rc.putBack(registrations, timeout);
+                }
+                """.formatted(etcd.url());
     }
 }

@@ -27,7 +27,7 @@ class DrainOptionsTest {
         @Override
         public Integer call() {
             drain.with(new LeaveOptions(), new HookOptions(), aws);
-            var unused = drain.draining(new IdentityOptions(), Duration.ofSeconds(10));
+            var _ = drain.draining(new IdentityOptions(), Duration.ofSeconds(10));
             return 0;
         }
     }

@@ -92,7 +92,7 @@ class ElbPresenceTrafficTest extends InstanceScene {
     private void sendTraffic() {
         ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor();
         closedAfterwards(client::shutdownNow);
-        var unused = client.scheduleWithFixedDelay(this::sendRequest, 0, 5, TimeUnit.MILLISECONDS);
+        var _ = client.scheduleWithFixedDelay(this::sendRequest, 0, 5, TimeUnit.MILLISECONDS);
         awaitMoreResponses();
     }
 

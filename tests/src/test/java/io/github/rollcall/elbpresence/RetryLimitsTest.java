@@ -58,8 +58,7 @@ class RetryLimitsTest {
         InProcess.logOf(() -> {
             Run run = inService("");
             // The SDK makes three attempts by itself.
-            var unused =
-                    fault.equals("lost response") ? aws.loseResponse(DEREGISTER, 4) : aws.fail(DEREGISTER, fault, 4);
+            var _ = fault.equals("lost response") ? aws.loseResponse(DEREGISTER, 4) : aws.fail(DEREGISTER, fault, 4);
 
             run.stop();
 

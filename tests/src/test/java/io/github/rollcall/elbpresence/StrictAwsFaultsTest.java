@@ -247,7 +247,7 @@ class StrictAwsFaultsTest {
     @ValueSource(booleans = {false, true})
     void aCommandOnAnotherHostCompletesAHookThatIsNotVisibleYet(boolean isRootVolume) {
         InProcess.logOf(() -> {
-            var unused = isRootVolume ? instance.replaceRootVolume() : instance.terminate();
+            var _ = isRootVolume ? instance.replaceRootVolume() : instance.terminate();
             deregisterOnly(HOOKED + " --remote");
             assertThat(exitCode()).isZero();
         });

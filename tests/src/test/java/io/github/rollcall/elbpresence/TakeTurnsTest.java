@@ -454,7 +454,7 @@ class TakeTurnsTest {
                 if (runs.get(host).exitCode() != null) {
                     assertThat(api.state(host.id())).isEqualTo(State.DRAINING);
                     runs.remove(host);
-                    var unused = new SimulatedPresence(time, aws, TURNS).daemon(host);
+                    var _ = new SimulatedPresence(time, aws, TURNS).daemon(host);
                 }
             }
         }

@@ -91,7 +91,7 @@ public final class GitHubStandIn implements AutoCloseable {
         server.createContext("/", this::respond);
         server.start();
         proxy = Ports.listen(0);
-        Future<?> unused = threads.submit(() -> {
+        Future<?> _ = threads.submit(() -> {
             while (true) {
                 Socket client = proxy.accept();
                 threads.execute(() -> tunnel(client));
@@ -207,7 +207,7 @@ public final class GitHubStandIn implements AutoCloseable {
             client.setTcpNoDelay(true);
             target.setTcpNoDelay(true);
             client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(US_ASCII));
-            Future<?> unused = threads.submit(() -> target.getInputStream().transferTo(client.getOutputStream()));
+            Future<?> _ = threads.submit(() -> target.getInputStream().transferTo(client.getOutputStream()));
             client.getInputStream().transferTo(target.getOutputStream());
         } catch (IOException e) {
             // The client sees a closed connection, as it would without the proxy.

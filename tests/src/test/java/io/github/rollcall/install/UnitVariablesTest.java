@@ -40,7 +40,7 @@ class UnitVariablesTest {
                 Pattern.compile("\\$\\{?([A-Z_]+)")
                         .matcher(String.join(" ", UnitFile.shipped(name).words("ExecStart")))
                         .results()
-                        .forEach(use -> UNITS.computeIfAbsent(use.group(1), unused -> new TreeSet<>())
+                        .forEach(use -> UNITS.computeIfAbsent(use.group(1), _ -> new TreeSet<>())
                                 .add(name));
             }
         }

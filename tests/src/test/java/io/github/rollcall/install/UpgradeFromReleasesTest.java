@@ -41,8 +41,9 @@ class UpgradeFromReleasesTest {
         String jbang = ToolRunner.root().resolve("jbang").toString();
         Path script = Files.writeString(folder.resolve("Install.java"), PreviousRelease.file("scripts/Install.java"));
         // JBang is asked only once, because both commands are the same script.
-        String describe = "sh -c '[ -s $0 ] || %s --quiet info tools %s >$0; cat $0' %s";
-        Path checkout = checkout("earlier", describe.formatted(jbang, script, folder.resolve("description")));
+        String describe = "sh -c '[ -s $0 ] || %s --quiet info tools %s >$0; cat $0' %s"
+                .formatted(jbang, script, folder.resolve("description"));
+        Path checkout = checkout("earlier", describe);
         PreviousRelease.library();
         Run run = ToolRunner.command(jbang, script.toString(), "--from", checkout.toString(), "--to", bin().toString())
                 .args(arguments)

@@ -143,7 +143,7 @@ final class ServerUse {
                         @Override
                         public MethodVisitor visitMethod(
                                 int access, String method, String descriptor, String signature, String[] exceptions) {
-                            return new CallCollector(code.calls().computeIfAbsent(method, unused -> new HashSet<>()));
+                            return new CallCollector(code.calls().computeIfAbsent(method, _ -> new HashSet<>()));
                         }
                     },
                     ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);

@@ -118,7 +118,7 @@ final class RequestThreads implements Executor, AutoCloseable {
     private synchronized void scheduleCheck() {
         if (unfinished > MOST_THREADS && !isCheckScheduled && !timer.isShutdown()) {
             isCheckScheduled = true;
-            var unused = timer.schedule(this::disconnectSlowClients, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(this::disconnectSlowClients, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

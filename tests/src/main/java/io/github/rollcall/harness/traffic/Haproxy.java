@@ -29,27 +29,6 @@ final class Haproxy implements AutoCloseable {
 
     private static final Path UNPACKED = Servers.unpacked("haproxy-whole");
 
-    /** The timeouts are long, so that a busy machine causes no failure. */
-    private static final String CONFIGURATION = """
-            global
-              nbthread 1
-              maxconn 400
-              noreuseport
-              stats socket "%s" level admin
-              stats timeout 5m
-            listen web
-              mode http
-              bind 127.0.0.1:%d
-              balance roundrobin
-              retries 0
-              timeout connect 5m
-              timeout client 5m
-              timeout server 5m
-              timeout check 5m
-              option httpchk GET /0
-              default-server check inter %ds fall 2 rise 2
-            """;
-
     private static final int NAME_COLUMN = 1;
     private static final int STATUS_COLUMN = 17;
 
@@ -60,7 +39,7 @@ final class Haproxy implements AutoCloseable {
 
     /** Starts HAProxy with these server names and their loopback ports. All servers get requests at first. */
     Haproxy(Map<String, Integer> servers) throws IOException {
-        StringBuilder text = new StringBuilder(CONFIGURATION.formatted(socket, port, CHECK_INTERVAL.toSeconds()));
+        StringBuilder text = new StringBuilder(configuration(socket, port));
         servers.forEach((name, target) -> text.append("  server %s 127.0.0.1:%d\n".formatted(name, target)));
         Path file = Files.writeString(folder.resolve("haproxy.cfg"), text);
         Path program = program().orElseThrow(() -> new IOException("HAProxy is missing: run tests/servers haproxy"));
@@ -142,5 +121,28 @@ final class Haproxy implements AutoCloseable {
     public void close() {
         process.close();
         Servers.delete(folder);
+    }
+
+    /** The timeouts are long, so that a busy machine causes no failure. */
+    private static String configuration(Path socket, int port) {
+        return """
+                global
+                  nbthread 1
+                  maxconn 400
+                  noreuseport
+                  stats socket "%s" level admin
+                  stats timeout 5m
+                listen web
+                  mode http
+                  bind 127.0.0.1:%d
+                  balance roundrobin
+                  retries 0
+                  timeout connect 5m
+                  timeout client 5m
+                  timeout server 5m
+                  timeout check 5m
+                  option httpchk GET /0
+                  default-server check inter %ds fall 2 rise 2
+                """.formatted(socket, port, CHECK_INTERVAL.toSeconds());
     }
 }

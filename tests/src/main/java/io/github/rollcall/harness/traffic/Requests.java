@@ -39,7 +39,7 @@ final class Requests implements AutoCloseable {
 
     Requests(int port) {
         this.port = port;
-        var unused = timer.scheduleAtFixedRate(this::sendNext, 0, 1_000_000 / PER_SECOND, TimeUnit.MICROSECONDS);
+        var _ = timer.scheduleAtFixedRate(this::sendNext, 0, 1_000_000 / PER_SECOND, TimeUnit.MICROSECONDS);
     }
 
     private synchronized void sendNext() {

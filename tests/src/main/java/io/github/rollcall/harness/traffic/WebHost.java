@@ -137,7 +137,7 @@ final class WebHost implements AutoCloseable {
         Files.deleteIfExists(restartMark);
         // A daemon in this process cannot be killed. Without a delay, it exits quickly.
         group.deregistrationDelay(Duration.ZERO);
-        try (ServerCommand unused = serverCommand.orElse(null);
+        try (ServerCommand _ = serverCommand.orElse(null);
                 server;
                 metadata) {
             daemon.ifPresent(run -> {

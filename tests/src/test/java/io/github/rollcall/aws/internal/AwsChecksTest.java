@@ -55,7 +55,7 @@ class AwsChecksTest {
         @Override
         public Integer call() {
             return Checklist.run(check, list -> {
-                var unused = MetadataChecks.instance(list, identity);
+                var _ = MetadataChecks.instance(list, identity);
                 Fact<AwsClients> account = AwsChecks.account(list, options.clients(identity.metadata()));
                 list.add(
                         "probe",
@@ -167,7 +167,7 @@ class AwsChecksTest {
                 new InstanceMetadataClient(Map.of(
                         "AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString())),
                 Map.of("AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST", "AWS_SECRET_ACCESS_KEY", "test"));
-        var unused = aws.client(StsClient.builder());
+        var _ = aws.client(StsClient.builder());
 
         Report report = Checklist.report(
                 Duration.ofSeconds(6),

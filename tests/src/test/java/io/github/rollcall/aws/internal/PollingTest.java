@@ -31,7 +31,7 @@ class PollingTest {
         Polling polling = Polling.ofReads(simulation.random()::nextDouble);
 
         while (simulation.elapsed().compareTo(HOUR) < 0) {
-            var unused = catchThrowable(() -> polling.call(() -> web.health()));
+            var _ = catchThrowable(() -> polling.call(() -> web.health()));
             simulation.sleep(polling.nextPause());
         }
 

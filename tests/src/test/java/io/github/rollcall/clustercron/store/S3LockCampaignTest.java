@@ -85,7 +85,7 @@ class S3LockCampaignTest {
             Recording recording = new Recording(new Expectation.Unchanged(), Optional.empty());
             JobPlan plan = new JobPlan("import", Optional.empty(), true, recording);
             try {
-                var unused = new CoordinatedRun(store, plan, "i-1", host.shutdown(), this).run(Turn.NOW, mayRetry -> {
+                var _ = new CoordinatedRun(store, plan, "i-1", host.shutdown(), this).run(Turn.NOW, mayRetry -> {
                     running.add(this);
                     await(FOREVER, finish);
                     running.remove(this);

@@ -390,8 +390,9 @@ class StoreRulesTest {
         }
 
         private void putClaim(String key, long keepSeconds, Instant modified) {
-            String claim = "{'run':'a','instance':'i-9','pid':1,'started':'2020-01-01T00:00:00Z','keepSeconds':%d}";
-            bucket.put(key, claim.formatted(keepSeconds).replace('\'', '"'), modified);
+            String claim = "{'run':'a','instance':'i-9','pid':1,'started':'2020-01-01T00:00:00Z','keepSeconds':%d}"
+                    .formatted(keepSeconds);
+            bucket.put(key, claim.replace('\'', '"'), modified);
         }
 
         /** The run's slot of one hour is retained for 14,430 seconds. Seven days are 604,800 seconds. */

@@ -19,11 +19,6 @@ class ReplicaPreviewTest {
             {'Config': {'Labels': {'rollcall.80.announce': 'alb/us-east-1/image/multiple'}, 'ExposedPorts': {'80/tcp': {}},
              'Volumes': {'/data': {}, '/cache': {}}, 'Healthcheck': {'Test': ['CMD', 'true']}}}
             """;
-    private static final String MODEL = """
-            {'name': 'shop', 'services': {'api': {%s}}, 'networks': {'default': {'name': 'lan'}},
-             'volumes': {'data': {'name': 'shop_data'}}, 'secrets': {'key': {'file': '/key'}, 'token': {'environment': 'A'}},
-             'configs': {'site': {'file': '/site.conf'}}}
-            """;
 
     private static Replica preview(String settings) {
         return preview(settings, "5.5.1");
@@ -31,7 +26,7 @@ class ReplicaPreviewTest {
 
     private static Replica preview(String settings, String version) {
         return InspectedReplica.read(
-                ReplicaPreview.of(json(MODEL.formatted(settings)), "api", json(IMAGE), Map.of("version", version)));
+                ReplicaPreview.of(json(model(settings)), "api", json(IMAGE), Map.of("version", version)));
     }
 
     @ParameterizedTest
@@ -134,5 +129,13 @@ class ReplicaPreviewTest {
                 .containsEntry("project.working_dir", folder)
                 .containsEntry("project.config_files", files)
                 .containsEntry("project.environment_file", "/a/live.env");
+    }
+
+    private static String model(String settings) {
+        return """
+                {'name': 'shop', 'services': {'api': {%s}}, 'networks': {'default': {'name': 'lan'}},
+                 'volumes': {'data': {'name': 'shop_data'}}, 'secrets': {'key': {'file': '/key'}, 'token': {'environment': 'A'}},
+                 'configs': {'site': {'file': '/site.conf'}}}
+                """.formatted(settings);
     }
 }

@@ -204,7 +204,7 @@ class SupervisedCommandTest {
                 .start();
         await().until(() -> Files.exists(folder.resolve("pid")));
         helper = launcher.children().findFirst();
-        try (Socket unused = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
             await().until(() -> Files.exists(folder.resolve("requested")));
 
             assertThat(new Descendants(launcher).listAgain())

@@ -69,7 +69,7 @@ class S3ContractTest {
 
     @AfterAll
     static void removeBucket() {
-        try (S3Proxy unused = standIn) {
+        try (S3Proxy _ = standIn) {
             run.close();
         }
     }

@@ -25,25 +25,6 @@ final class AcceptanceRun {
     /** This is the exit code if a row does not hold, or if the caller declines. */
     static final int FAILED = 1;
 
-    /**
-     * The estimate uses the hourly prices of us-east-1. Four instances at $0.0104 and 32 GB of gp3 at $0.08 per month run for 75 minutes.
-     * The load balancer at $0.0225, at most one capacity unit at $0.008 and two addresses at $0.005 count for 2 hours. The sum is $0.14.
-     */
-    private static final String PLAN = """
-            Account:  %s (%s)
-            Region:   %s
-            Creates:  the stack %s in the default VPC: a public Application Load Balancer,
-                      4 t3.micro instances (8 vCPUs) with an Auto Scaling group and a launch template,
-                      a target group, 3 security groups, an IAM role and 2 schedules;
-                      for the contract tests: 2 target groups, a private hosted zone, a launch template,
-                      an empty Auto Scaling group and a bucket
-            Time:     about 75 minutes; this machine must stay awake, and the credentials must stay valid
-            Cost:     about $0.15 at the prices of us-east-1
-            Removal:  at the end, also after Ctrl-C; expired resources of earlier runs are removed first
-                      If this process is killed, the stack's charges end after 2 hours. To delete it, run:
-                      %s
-            """;
-
     private final ContractRun run;
     private final Observations observations;
     private final Consumer<String> output;
@@ -99,10 +80,7 @@ final class AcceptanceRun {
     }
 
     private void printPlan(GetCallerIdentityResponse caller, FleetStack stack) {
-        observations
-                .console()
-                .accept(PLAN.formatted(
-                        caller.account(), caller.arn(), run.clients().region(), run.name, stack.deleteCommand()));
+        observations.console().accept(plan(caller, stack));
         if (caller.arn().contains(":assumed-role/") && System.getProperty("rollcall.aws.role") == null) {
             observations
                     .console()
@@ -169,5 +147,26 @@ final class AcceptanceRun {
                     + new FleetStack(run, observations).deleteCommand());
             return false;
         }
+    }
+
+    /**
+     * The estimate uses the hourly prices of us-east-1. Four instances at $0.0104 and 32 GB of gp3 at $0.08 per month run for 75 minutes.
+     * The load balancer at $0.0225, at most one capacity unit at $0.008 and two addresses at $0.005 count for 2 hours. The sum is $0.14.
+     */
+    private String plan(GetCallerIdentityResponse caller, FleetStack stack) {
+        return """
+                Account:  %s (%s)
+                Region:   %s
+                Creates:  the stack %s in the default VPC: a public Application Load Balancer,
+                          4 t3.micro instances (8 vCPUs) with an Auto Scaling group and a launch template,
+                          a target group, 3 security groups, an IAM role and 2 schedules;
+                          for the contract tests: 2 target groups, a private hosted zone, a launch template,
+                          an empty Auto Scaling group and a bucket
+                Time:     about 75 minutes; this machine must stay awake, and the credentials must stay valid
+                Cost:     about $0.15 at the prices of us-east-1
+                Removal:  at the end, also after Ctrl-C; expired resources of earlier runs are removed first
+                          If this process is killed, the stack's charges end after 2 hours. To delete it, run:
+                          %s
+                """.formatted(caller.account(), caller.arn(), run.clients().region(), run.name, stack.deleteCommand());
     }
 }

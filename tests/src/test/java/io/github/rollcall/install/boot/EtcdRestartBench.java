@@ -30,21 +30,6 @@ class EtcdRestartBench extends GuideScene {
             done
             """;
 
-    private static final String STATIC_SETTINGS = """
-            grep -E '^ETCD_.*(FILE|AUTH)=' /etc/default/etcd-in-group > /etc/default/static
-            cat >> /etc/default/static <<EOF
-            ETCD_NAME=%1$s
-            ETCD_DATA_DIR=/var/lib/etcd/static
-            ETCD_LISTEN_CLIENT_URLS=https://0.0.0.0:2379
-            ETCD_LISTEN_PEER_URLS=https://0.0.0.0:2380
-            ETCD_ADVERTISE_CLIENT_URLS=https://%1$s:2379
-            ETCD_INITIAL_ADVERTISE_PEER_URLS=https://%1$s:2380
-            ETCD_INITIAL_CLUSTER=%2$s
-            EOF
-            cp /lib/systemd/system/etcd.service /etc/systemd/system/static.service
-            systemctl daemon-reload
-            """;
-
     private final Measurements measured = new Measurements();
     private List<Instance> instances;
     private List<Guest> nodes;
@@ -60,7 +45,7 @@ class EtcdRestartBench extends GuideScene {
         onAll(nodes, "systemctl stop lbmanager lbmanager-announce@etcd-in-group etcd-watch");
         onAll(nodes, "systemctl stop etcd-in-group");
         String members = joined(address -> address + "=https://" + address + ":2380");
-        nodes.forEach(node -> node.sh(STATIC_SETTINGS.formatted(node.address(), members)));
+        nodes.forEach(node -> node.sh(staticSettings(node.address(), members)));
         onAll(nodes, "systemctl start static");
         playEvents("static cluster", "static");
 
@@ -149,5 +134,22 @@ class EtcdRestartBench extends GuideScene {
 
     private String joined(Function<String, String> entry) {
         return nodes.stream().map(Guest::address).map(entry).collect(Collectors.joining(","));
+    }
+
+    private static String staticSettings(String address, String members) {
+        return """
+                grep -E '^ETCD_.*(FILE|AUTH)=' /etc/default/etcd-in-group > /etc/default/static
+                cat >> /etc/default/static <<EOF
+                ETCD_NAME=%1$s
+                ETCD_DATA_DIR=/var/lib/etcd/static
+                ETCD_LISTEN_CLIENT_URLS=https://0.0.0.0:2379
+                ETCD_LISTEN_PEER_URLS=https://0.0.0.0:2380
+                ETCD_ADVERTISE_CLIENT_URLS=https://%1$s:2379
+                ETCD_INITIAL_ADVERTISE_PEER_URLS=https://%1$s:2380
+                ETCD_INITIAL_CLUSTER=%2$s
+                EOF
+                cp /lib/systemd/system/etcd.service /etc/systemd/system/static.service
+                systemctl daemon-reload
+                """.formatted(address, members);
     }
 }

@@ -73,21 +73,6 @@ final class Guest implements Guide.Machine, AutoCloseable {
               container=other /lib/systemd/systemd --unit=multi-user.target
             """;
 
-    /** The link goes down when the network stops, so a unit that is stopped too late cannot reach AWS. */
-    private static final String NETWORK = """
-            [Unit]
-            DefaultDependencies=no
-            Wants=network.target
-            Before=network.target network-online.target shutdown.target
-            Conflicts=shutdown.target
-            [Service]
-            Type=oneshot
-            RemainAfterExit=yes
-            ExecStart=ip address replace %s/24 dev eth0
-            ExecStart=ip link set eth0 up
-            ExecStopPost=ip link set eth0 down
-            """;
-
     private final Path folder = GuestFolder.create();
     private final NetworkNamespace network = new NetworkNamespace();
     private final Path group;
@@ -120,7 +105,7 @@ final class Guest implements Guide.Machine, AutoCloseable {
                         + String.join(" ", GitHubStandIn.HOSTS) + "\n");
         write("/etc/apt/sources.list", "deb [trusted=yes] " + mirror + "/ ./\n");
         write("/etc/dpkg/dpkg.cfg.d/test", "force-unsafe-io\n");
-        write("/etc/systemd/system/link.service", NETWORK.formatted(address));
+        write("/etc/systemd/system/link.service", linkUnit(address));
         write("/etc/systemd/system/sysinit.target.d/link.conf", "[Unit]\nWants=link.service\nAfter=link.service\n");
         write("/etc/cloud/cloud.cfg.d/99-test.cfg", """
                 datasource_list: [NoCloud]
@@ -339,5 +324,22 @@ final class Guest implements Guide.Machine, AutoCloseable {
         network.close();
         Servers.delete(group);
         Servers.delete(folder);
+    }
+
+    /** The link goes down when the network stops, so a unit that is stopped too late cannot reach AWS. */
+    private static String linkUnit(String address) {
+        return """
+                [Unit]
+                DefaultDependencies=no
+                Wants=network.target
+                Before=network.target network-online.target shutdown.target
+                Conflicts=shutdown.target
+                [Service]
+                Type=oneshot
+                RemainAfterExit=yes
+                ExecStart=ip address replace %s/24 dev eth0
+                ExecStart=ip link set eth0 up
+                ExecStopPost=ip link set eth0 down
+                """.formatted(address);
     }
 }

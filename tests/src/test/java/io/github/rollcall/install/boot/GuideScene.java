@@ -103,7 +103,7 @@ public abstract class GuideScene extends BootScene {
         List<Integer> statuses = new CopyOnWriteArrayList<>();
         ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor();
         closedAfterwards(client::shutdownNow);
-        Future<?> unused = client.scheduleWithFixedDelay(() -> statuses.add(status()), 0, 250, TimeUnit.MILLISECONDS);
+        Future<?> _ = client.scheduleWithFixedDelay(() -> statuses.add(status()), 0, 250, TimeUnit.MILLISECONDS);
         return statuses;
     }
 

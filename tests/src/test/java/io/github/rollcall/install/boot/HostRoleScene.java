@@ -39,12 +39,6 @@ abstract class HostRoleScene extends TurnScene {
             ln -sf /zones/Asia/Tokyo /etc/localtime; test "$(date +%Z)" = JST
             """;
 
-    private static final String SSH = """
-            #!/bin/sh
-            for command; do :; done
-            exec %s setpriv --reuid admin --regid admin --init-groups env -C /home/admin HOME=/home/admin sh -c "$command"
-            """;
-
     /**
      * Derives the next release from the current one, because a real bundle takes a minute to build. It has the real installer
      * and changed units. Its commands set RELEASE, and run the current version.
@@ -136,7 +130,7 @@ abstract class HostRoleScene extends TurnScene {
         Path ssh = folder.resolve(name + "-ssh");
         Programs.write(
                 ssh,
-                SSH.formatted(Stream.of(guest.enter().words())
+                sshStandIn(Stream.of(guest.enter().words())
                         .map(word -> "'" + word + "'")
                         .collect(Collectors.joining(" "))));
         inventory.append(
@@ -239,5 +233,13 @@ abstract class HostRoleScene extends TurnScene {
 
     List<String> onEachHost(String commands) {
         return hosts.stream().map(host -> host.sh(commands).strip()).toList();
+    }
+
+    private static String sshStandIn(String enterGuest) {
+        return """
+                #!/bin/sh
+                for command; do :; done
+                exec %s setpriv --reuid admin --regid admin --init-groups env -C /home/admin HOME=/home/admin sh -c "$command"
+                """.formatted(enterGuest);
     }
 }

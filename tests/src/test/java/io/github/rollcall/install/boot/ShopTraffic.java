@@ -46,7 +46,7 @@ final class ShopTraffic implements AutoCloseable {
     ShopTraffic(Fleet fleet, Supplier<List<String>> members) {
         this.fleet = fleet;
         this.members = members;
-        var unused = timer.scheduleAtFixedRate(this::sendNext, 0, 1_000 / PER_SECOND, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleAtFixedRate(this::sendNext, 0, 1_000 / PER_SECOND, TimeUnit.MILLISECONDS);
     }
 
     private void sendNext() {

@@ -80,7 +80,7 @@ abstract class TurnScene extends BootScene {
 
         Client() {
             closedAfterwards(thread::shutdownNow);
-            Future<?> unused = thread.scheduleAtFixedRate(() -> statuses.add(status()), 0, 100, TimeUnit.MILLISECONDS);
+            Future<?> _ = thread.scheduleAtFixedRate(() -> statuses.add(status()), 0, 100, TimeUnit.MILLISECONDS);
         }
 
         /** Stops sending, and returns the status of each request. */

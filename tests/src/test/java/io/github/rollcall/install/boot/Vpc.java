@@ -76,7 +76,7 @@ final class Vpc implements AutoCloseable {
 
     private void relay(ServerSocketChannel listener, Connector target) {
         listeners.add(listener);
-        Future<?> unused = threads.submit(() -> {
+        Future<?> _ = threads.submit(() -> {
             while (true) {
                 SocketChannel client = listener.accept();
                 threads.execute(() -> serve(client, target));
@@ -87,7 +87,7 @@ final class Vpc implements AutoCloseable {
     private void serve(SocketChannel client, Connector target) {
         try (client;
                 SocketChannel server = target.connect()) {
-            Future<?> unused = threads.submit(() -> {
+            Future<?> _ = threads.submit(() -> {
                 copy(client, server);
                 return server.shutdownOutput();
             });

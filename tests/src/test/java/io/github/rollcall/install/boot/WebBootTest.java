@@ -95,7 +95,7 @@ class WebBootTest extends BootScene {
     private void sendRequests(URI balancer) {
         ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor();
         closedAfterwards(client::shutdownNow);
-        Future<?> unused =
+        Future<?> _ =
                 client.scheduleWithFixedDelay(() -> responses.add(status(balancer)), 0, 100, TimeUnit.MILLISECONDS);
     }
 

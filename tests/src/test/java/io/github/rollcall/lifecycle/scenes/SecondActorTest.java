@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SecondActorTest {
     private static final Duration LONG_PAUSE = ofSeconds(12);
 
-    private enum Story {
+    enum Story {
         SCALE_IN,
         /** The instance has left for a rebalance recommendation when it is scaled in. */
         SCALE_IN_AFTER_REBALANCE,

@@ -219,7 +219,7 @@ final class WayOutFixture implements AutoCloseable {
                 new SimulatedPresence(simulation, aws, lifecycle).startOther(instance, this::etcdPresence);
             case SCRIPT ->
                 new SimulatedPresence(simulation, aws, lifecycle)
-                        .startOther(instance, (unused, process) -> takeOut(process));
+                        .startOther(instance, (_, process) -> takeOut(process));
         };
     }
 

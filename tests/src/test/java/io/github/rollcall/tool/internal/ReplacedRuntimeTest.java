@@ -34,14 +34,14 @@ class ReplacedRuntimeTest {
     static final class Parent extends Tool {
         public static void main(String... args) {
             // The tools read the environment first, in AwsClients.prepare.
-            var unused = System.getenv();
+            var _ = System.getenv();
             Tool.main(new Parent(), args);
         }
 
         @Override
         public Integer call() throws IOException, InterruptedException {
             System.err.println("waiting");
-            var unused = System.in.read();
+            var _ = System.in.read();
             for (String line :
                     List.of("grep SigBlk /proc/self/status", "ls /proc/self/fd", "cat /proc/self/limits", "env")) {
                 ChildProcess.start(List.of(line.split(" ", -1))).process().waitFor();

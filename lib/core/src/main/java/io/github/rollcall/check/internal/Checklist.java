@@ -97,7 +97,7 @@ public final class Checklist {
 
     /** Adds a check that depends on a fact. */
     public <P> void add(String name, Fact<P> needed, Function<P, Finding> check) {
-        var unused = find(name, needed, check, finding -> finding);
+        var _ = find(name, needed, check, finding -> finding);
     }
 
     /**
@@ -130,7 +130,7 @@ public final class Checklist {
     /** Adds a group of checks that depends on a fact. */
     public <P> void group(String name, Fact<P> needed, BiConsumer<Checklist, P> checks) {
         Checklist group = new Checklist(workers, parts);
-        var unused = start(name, needed, value -> {
+        var _ = start(name, needed, value -> {
             checks.accept(group, value);
             return new Outcome<>(new Fact.Known<>(true), Optional.empty());
         });

@@ -134,7 +134,7 @@ public final class Retry {
 
     /** Repeats a request that has no result. */
     public void run(Runnable request) {
-        var unused = get(() -> {
+        var _ = get(() -> {
             request.run();
             return true;
         });

@@ -46,7 +46,7 @@ public final class TlsSockets extends SSLSocketFactory {
     public static void prepare() {
         shared();
         // This loads the Unicode tables for host names.
-        var unused = new SNIHostName("localhost");
+        var _ = new SNIHostName("localhost");
         try {
             // The JDK reads its trust store a second time when it verifies the first host name.
             Class.forName("sun.security.util.AnchorCertificates");

@@ -60,7 +60,7 @@ public final class Keys {
     /** A refusal is a response too. The user may be allowed to write a key without being allowed to read it. */
     private void awaitEtcd(String key) {
         try {
-            var unused = EtcdPatience.read(() -> etcd.get(key));
+            var _ = EtcdPatience.read(() -> etcd.get(key));
         } catch (RollcallException e) {
             if (e.isTransient()) {
                 throw e;

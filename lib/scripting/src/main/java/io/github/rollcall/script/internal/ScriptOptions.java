@@ -64,16 +64,16 @@ public final class ScriptOptions extends OptionGroup {
     public static ScriptOptions of(OptionGroup... groups) {
         ScriptOptions options = new ScriptOptions();
         for (OptionGroup group : groups) {
-            if (group instanceof AwsOptions aws) {
-                options.aws = aws;
-                options.readEnvironment(environmentOf(aws));
-            } else if (group instanceof EtcdOptions etcd) {
-                options.etcd = etcd;
-            } else if (group instanceof IdentityOptions identity) {
-                options.identity = identity;
-            } else {
-                throw usage("cannot use " + group.getClass().getSimpleName()
-                        + ": expected AwsOptions, EtcdOptions or IdentityOptions");
+            switch (group) {
+                case AwsOptions aws -> {
+                    options.aws = aws;
+                    options.readEnvironment(environmentOf(aws));
+                }
+                case EtcdOptions etcd -> options.etcd = etcd;
+                case IdentityOptions identity -> options.identity = identity;
+                default ->
+                    throw usage("cannot use " + group.getClass().getSimpleName()
+                            + ": expected AwsOptions, EtcdOptions or IdentityOptions");
             }
         }
         return options;

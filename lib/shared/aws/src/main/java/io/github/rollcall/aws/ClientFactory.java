@@ -187,7 +187,7 @@ final class ClientFactory {
         if (proxies.isSet(scheme)
                 && !proxies.isExempt(
                         endpoint.orElseGet(() -> URI.create("https://" + StandardEndpoints.host(service, region))))) {
-            var unused = proxies.proxy(scheme);
+            var _ = proxies.proxy(scheme);
         }
     }
 
@@ -212,7 +212,7 @@ final class ClientFactory {
     static <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> void warmUp(
             B builder, AwsEnvironment environment) {
         // This rejects a huge file before the SDK reads it without a limit.
-        var unused = new AwsFiles(environment);
+        var _ = new AwsFiles(environment);
         builder.region(Region.US_EAST_1)
                 .credentialsProvider(AnonymousCredentialsProvider.create())
                 .overrideConfiguration(c ->

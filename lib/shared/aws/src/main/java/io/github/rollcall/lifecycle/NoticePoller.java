@@ -82,7 +82,7 @@ final class NoticePoller {
     Presence readOnce(Shutdown shutdown, Duration groupPatience) {
         long start = timeline.nanoTime();
         do {
-            poll(unused -> {});
+            poll(_ -> {});
         } while (isTransient(reader.failure())
                 && timeline.since(start).compareTo(FIRST_POLL_PATIENCE) < 0
                 && shutdown.sleepUnlessStopped(FIRST_POLL_RETRY));
@@ -108,7 +108,7 @@ final class NoticePoller {
         } while (isTransient(source.failure())
                 && timeline.since(start).compareTo(patience) < 0
                 && shutdown.sleepUnlessStopped(source.nextPause(reader.reading().target())));
-        poll(unused -> {});
+        poll(_ -> {});
     }
 
     private void followGroup(GroupStateReader source) {
@@ -142,7 +142,7 @@ final class NoticePoller {
 
     Presence presence() {
         if (!isStarted && !isClosed && reader.isEnabled()) {
-            poll(unused -> {});
+            poll(_ -> {});
         }
         return reader.reading().presence();
     }

@@ -409,7 +409,7 @@ public final class PrefixWatcher {
         CompletableFuture<KeyChecksum> result = CompletableFuture.supplyAsync(
                 () -> KeyChecksum.read(etcd, bytes(prefix), bytes(end)),
                 task -> new DaemonThreads("etcd-check").newThread(task).start());
-        var unused = result.whenComplete((sum, failure) -> queue.add(new Event.Checked(result)));
+        var _ = result.whenComplete((sum, failure) -> queue.add(new Event.Checked(result)));
         return new Check(state, new TreeMap<>(Map.of(reported, checksum)));
     }
 

@@ -192,7 +192,7 @@ public final class JobCommands {
     }
 
     private void run(Runnable request) {
-        var unused = get(() -> {
+        var _ = get(() -> {
             request.run();
             return true;
         });

@@ -49,7 +49,7 @@ public final class JobStorage implements AutoCloseable {
     /** Rejects options that do not fit this store. Every node does this, even if it never opens the store. */
     void checkUseBy(CronOptions job) {
         if (job.usesStore()) {
-            var unused = choice();
+            var _ = choice();
         } else if (isSetByOption()) {
             throw new RollcallException(ExitCode.USAGE, "--store requires --job");
         } else {

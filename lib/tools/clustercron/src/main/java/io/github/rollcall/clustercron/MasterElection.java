@@ -42,7 +42,7 @@ public record MasterElection(
      * @throws RollcallException with exit code 75 while AWS cannot determine the health of the chosen member
      */
     public MasterElection certain() {
-        var unused = election().certain();
+        var _ = election().certain();
         return this;
     }
 

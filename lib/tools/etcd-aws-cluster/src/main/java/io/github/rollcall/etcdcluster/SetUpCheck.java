@@ -102,7 +102,7 @@ public final class SetUpCheck {
         return Checklist.run(options, list -> {
             if (endpoints.isPresent()) {
                 BackupRows backups = backups(list, AwsChecks.account(list, commands.clients));
-                var unused = backups.snapshotSource(list, endpoints.get());
+                var _ = backups.snapshotSource(list, endpoints.get());
                 backups.upload(Fact.of(Optional.empty()), BackupRows.OLD);
                 return;
             }

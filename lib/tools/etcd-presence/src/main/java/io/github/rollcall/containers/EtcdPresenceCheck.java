@@ -215,7 +215,7 @@ public final class EtcdPresenceCheck {
                     }
                 },
                 Response::finding);
-        return response.and(listed, (known, unused) -> known.networks());
+        return response.and(listed, (known, _) -> known.networks());
     }
 
     private void checkEtcd(Checklist list, Fact<Host> host, Fact<List<Publication>> publications) {

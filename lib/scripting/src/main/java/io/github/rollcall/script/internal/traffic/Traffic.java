@@ -241,26 +241,27 @@ final class Traffic {
         Map<ChangedMember, TrafficState> reached = new LinkedHashMap<>();
         for (int i = 0; i < targets.size(); i++) {
             ChangedMember one = targets.get(i);
-            if (results.get(i) instanceof WaitResult.Reached result) {
-                reached.put(one, result.state());
-            } else if (results.get(i) instanceof WaitResult.TimedOut late) {
-                boolean isRegisteredAgain =
-                        cause == Cause.DEREGISTRATION && late.state().isRegistered();
-                fail(
-                        ExitCode.TEMPORARY,
-                        one + " is not " + goal + " in time ("
-                                + late.reason().replace(one.member() + " is ", "") + ")"
-                                + (isRegisteredAgain ? "; " + REGISTERED_AGAIN : "")
-                                + (wasRemovedAgain(one)
-                                        ? "; another client has deregistered it, so it stays out"
-                                        : ""));
-            } else if (results.get(i) instanceof WaitResult.Failed failed) {
-                fail(
-                        failed.cause().exit(),
-                        one + " is not known to be " + goal + ": "
-                                + failed.cause().getMessage());
-            } else {
-                fail(ExitCode.TEMPORARY, one + " is not known to be " + goal + ": interrupted");
+            switch (results.get(i)) {
+                case WaitResult.Reached result -> reached.put(one, result.state());
+                case WaitResult.TimedOut late -> {
+                    boolean isRegisteredAgain =
+                            cause == Cause.DEREGISTRATION && late.state().isRegistered();
+                    fail(
+                            ExitCode.TEMPORARY,
+                            one + " is not " + goal + " in time ("
+                                    + late.reason().replace(one.member() + " is ", "") + ")"
+                                    + (isRegisteredAgain ? "; " + REGISTERED_AGAIN : "")
+                                    + (wasRemovedAgain(one)
+                                            ? "; another client has deregistered it, so it stays out"
+                                            : ""));
+                }
+                case WaitResult.Failed failed ->
+                    fail(
+                            failed.cause().exit(),
+                            one + " is not known to be " + goal + ": "
+                                    + failed.cause().getMessage());
+                case WaitResult.Presumed _, WaitResult.Cancelled _ ->
+                    fail(ExitCode.TEMPORARY, one + " is not known to be " + goal + ": interrupted");
             }
         }
         return reached;

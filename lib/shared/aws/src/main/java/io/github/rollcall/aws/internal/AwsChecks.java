@@ -74,7 +74,7 @@ public final class AwsChecks {
                 "AWS credentials",
                 region,
                 name -> {
-                    var unused = aws.credentials(name);
+                    var _ = aws.credentials(name);
                     return caller(list, aws, name, clock);
                 },
                 found -> credentials(aws));

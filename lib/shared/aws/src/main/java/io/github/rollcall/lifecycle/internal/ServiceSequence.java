@@ -58,7 +58,7 @@ public final class ServiceSequence {
 
     private void watchNotices(Consumer<Presence> changed) {
         lifecycle.requireRecentReport(triggers::requestConfirmation);
-        lifecycle.start(shutdown, unused -> changed.accept(triggers.follow()));
+        lifecycle.start(shutdown, _ -> changed.accept(triggers.follow()));
         changed.accept(triggers.follow());
     }
 

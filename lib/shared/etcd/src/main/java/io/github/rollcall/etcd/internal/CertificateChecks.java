@@ -51,7 +51,7 @@ final class CertificateChecks {
         if (certificate != null) {
             list.add("etcd client certificate", () -> {
                 // This fails if the key does not belong to the certificate.
-                var unused = PemFiles.sslContext(null, certificate, options.key());
+                var _ = PemFiles.sslContext(null, certificate, options.key());
                 return validity(
                         certificate.toString(),
                         PemFiles.certificates(certificate).get(0),

@@ -184,7 +184,7 @@ public final class EtcdChecks {
     /** A linearizable read needs a quorum. etcd checks the key's permissions only after the quorum has confirmed the read. */
     private static Finding quorum(EtcdConnection etcd) {
         try {
-            var unused = etcd.get("/" + PROBE);
+            var _ = etcd.get("/" + PROBE);
         } catch (RollcallException e) {
             if (e.exit() != ExitCode.REFUSED) {
                 return Finding.failed(

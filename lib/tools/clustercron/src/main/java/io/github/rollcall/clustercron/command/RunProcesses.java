@@ -101,7 +101,7 @@ final class RunProcesses {
 
     /** Call this before a long wait, during which the ID of an empty session could be reused. */
     void forgetEmptySessions() {
-        var unused = isEmpty();
+        var _ = isEmpty();
     }
 
     /** Sends a signal to every process once. It is sent to whole process groups, so that a new child does not escape it. */

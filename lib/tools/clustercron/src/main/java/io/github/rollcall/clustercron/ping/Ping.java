@@ -101,7 +101,7 @@ public final class Ping implements RunListener {
     private void postUntilResponse(String signal, String body) {
         CompletableFuture<Optional<RollcallException>> outcome = new CompletableFuture<>();
         do {
-            var unused = inBackground(() -> {
+            var _ = inBackground(() -> {
                 try {
                     post(signal, body);
                     outcome.complete(Optional.empty());

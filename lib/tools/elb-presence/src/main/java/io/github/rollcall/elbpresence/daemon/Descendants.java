@@ -84,7 +84,7 @@ final class Descendants {
             }
         }
         known = running;
-        return remaining;
+        return List.copyOf(remaining);
     }
 
     private List<ProcessEntry> tree() {

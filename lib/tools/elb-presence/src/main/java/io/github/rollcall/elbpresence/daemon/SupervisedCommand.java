@@ -37,7 +37,7 @@ final class SupervisedCommand {
         this.shutdown = shutdown;
         this.child = ChildProcess.start(command);
         this.ended = child.ended();
-        var unused = ended.thenAccept(code -> {
+        var _ = ended.thenAccept(code -> {
             shutdown.request("command ended with " + code);
             exited.run();
         });

@@ -116,7 +116,7 @@ public final class EtcdPaths {
                     "ETCD_LOG_OUTPUTS names a file, so etcd " + version + " does not start with its default logger",
                     "set ETCD_LOGGER=zap, unless etcd has the flag --logger=zap"));
         }
-        return warnings;
+        return List.copyOf(warnings);
     }
 
     private static boolean rotatesLog(Map<String, String> variables, EtcdVersion version) {

@@ -84,14 +84,14 @@ public final class BackupProgress implements AutoCloseable {
     }
 
     private BackupProgress every(Duration interval) {
-        var unused = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 this::report, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
         return this;
     }
 
     /** Begins a phase whose bytes cannot be counted. */
     public void begin(String name) {
-        var unused = begin(name, 0);
+        var _ = begin(name, 0);
     }
 
     /** Begins a phase, and returns the counter to which its bytes are added. */

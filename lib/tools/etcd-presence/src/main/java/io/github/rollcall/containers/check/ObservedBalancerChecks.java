@@ -71,7 +71,7 @@ public final class ObservedBalancerChecks {
 
     private static void observe(
             TargetCheck target, Optional<InstanceMetadataClient> metadata, Optional<DrainLimits> limits) {
-        var unused = target.members();
+        var _ = target.members();
         target.listener().placement(metadata);
         limits.ifPresent(target::drain);
     }

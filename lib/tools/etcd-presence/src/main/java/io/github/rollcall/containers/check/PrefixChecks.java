@@ -118,7 +118,7 @@ public final class PrefixChecks {
     /** Tests a read. The remedy applies to a denial. */
     private static Finding read(EtcdConnection etcd, String prefix, String remedy) {
         try {
-            var unused = etcd.get(prefix);
+            var _ = etcd.get(prefix);
             return Finding.ok("etcd authorized a read");
         } catch (RollcallException e) {
             if (!EtcdRefusal.PERMISSION_DENIED.caused(e)) {

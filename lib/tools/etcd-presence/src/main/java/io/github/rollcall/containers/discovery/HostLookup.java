@@ -44,7 +44,7 @@ public final class HostLookup {
             throw RollcallException.withRemedy(
                     ExitCode.CONFIG, "--dns: " + Host.UNKNOWN_ADDRESS, Host.SET_ADDRESS, null);
         }
-        return new Host(discovery.announcePath().map(unused -> identity.id()), address, Set.copyOf(primary));
+        return new Host(discovery.announcePath().map(_ -> identity.id()), address, Set.copyOf(primary));
     }
 
     /** Reads the identity. A failure names the option that needs it, because the client's own remedy names other tools' options. */

@@ -58,7 +58,7 @@ public record ListedContainer(
             exposed.add(ContainerPort.of(port));
             int hostPort = port.path("PublicPort").asInt();
             if (hostPort != 0) {
-                bindings.computeIfAbsent(ContainerPort.of(port), unused -> new ArrayList<>())
+                bindings.computeIfAbsent(ContainerPort.of(port), _ -> new ArrayList<>())
                         .add(new PublishedPorts.Address(port.path("IP").asText(""), hostPort));
             }
         }

@@ -97,7 +97,7 @@ public final class NameClashes {
     private Set<String> read(String prefix) {
         return responses.computeIfAbsent(
                 prefix,
-                unused -> keysBelow.apply(prefix).stream()
+                _ -> keysBelow.apply(prefix).stream()
                         .map(key -> key.substring(prefix.length()))
                         .collect(Collectors.toSet()));
     }

@@ -152,7 +152,7 @@ public final class AnnounceCheck {
     private void addBalancerIfReadable(Checklist list, LoadBalancerId id, Key key, Fact<String> text) {
         try {
             LoadBalancerApi api = apis.of(id);
-            var unused = list.attempt(
+            var _ = list.attempt(
                     () -> BalancerChecks.read(api, id).known().map(actual -> HealthOnDemand.read(api, id, actual)));
         } catch (RollcallException e) {
             // A load balancer that was read but must not be changed is reported below.
@@ -189,7 +189,7 @@ public final class AnnounceCheck {
             Member member = MemberKey.parse(whole).member();
             TargetCheck target = BalancerChecks.target(group, new TargetChecks(group, account), id, Set.of(member));
             if (needsAws()) {
-                var unused = target.members();
+                var _ = target.members();
             }
             boolean waitsForDrain = hooks.terminationHook().isPresent();
             target.listener()

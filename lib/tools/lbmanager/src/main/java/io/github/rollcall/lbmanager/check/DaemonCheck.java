@@ -111,7 +111,7 @@ public final class DaemonCheck {
         List<LoadBalancerId> ids = stored.map(StoredState::balancers).orElse(List.of());
         if (ids.isEmpty()) {
             try {
-                var unused = AwsChecks.account(list, aws, Fact.of(aws.region()));
+                var _ = AwsChecks.account(list, aws, Fact.of(aws.region()));
             } catch (RollcallException e) {
                 list.report("AWS credentials", Finding.notChecked("no key names a region, and " + e.problem()));
             }
@@ -176,7 +176,7 @@ public final class DaemonCheck {
         TargetCheck target = BalancerChecks.target(
                         list, targets, id, state.keys().members(id).members())
                 .description();
-        var unused = target.members();
+        var _ = target.members();
         if (rules.policy() == ChangeRules.Policy.UPSERT_ONLY) {
             target.registration();
         } else {

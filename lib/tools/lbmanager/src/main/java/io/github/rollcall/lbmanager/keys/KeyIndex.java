@@ -142,7 +142,7 @@ public final class KeyIndex {
 
         boolean isValid(String text) {
             try {
-                var unused = balancerOf(text);
+                var _ = balancerOf(text);
                 return true;
             } catch (IllegalArgumentException e) {
                 return false;

@@ -60,7 +60,7 @@ record ConsoleSignIn(StsClients clients, SignInToken token, Optional<Setting> pr
         AccessToken issued = fresh.accessToken();
         Instant expiry = Instant.now().plusSeconds(fresh.expiresIn()).truncatedTo(ChronoUnit.SECONDS);
         // An incomplete response must not replace the stored credentials.
-        var unused = ExpiringCredentials.issued(
+        var _ = ExpiringCredentials.issued(
                 issued.accessKeyId(), issued.secretAccessKey(), issued.sessionToken(), expiry);
         key.addProperty("accessKeyId", issued.accessKeyId());
         key.addProperty("secretAccessKey", issued.secretAccessKey());
