@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command of a tool whose JDK is gone, with another {@code java} on the PATH. */
@@ -71,9 +72,21 @@ class LauncherTest {
         assertThat(run().out()).isEqualTo("started\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({"17.0.10, started", "24, started", "25.0.3, own"})
+    void aJdkThatWasReplacedWithAnOlderOneIsNotUsed(String version, String expected) throws IOException {
+        Path runtime =
+                Files.createDirectories(folder.resolve("lib/runtime/bin")).getParent();
+        Programs.write(runtime.resolve("bin/java"), "#!/bin/sh\necho own\n");
+        Files.writeString(runtime.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"" + version + "\"\n");
+        java("25");
+
+        assertThat(run().out()).isEqualTo(expected + "\n");
+    }
+
     @Test
     void aJavaOrAJarThatIsMissingIsNamed() throws IOException {
-        assertFails("no java: install a JDK, or set JAVA_HOME");
+        assertFails("no java: install JDK 25 or later, or set JAVA_HOME");
 
         Files.delete(folder.resolve(jar));
 

@@ -20,10 +20,14 @@ unset IFS
 hide_java_options
 record_environment
 java=$here/runtime/bin/java
+# An older JDK can have taken the place of the one that installed the command.
+[ ! -r "$here/runtime/release" ] || while read -r rollcall_line; do
+  case $rollcall_line in 'JAVA_VERSION="'[19]* | 'JAVA_VERSION="2'[0-4]*) java= ;; esac
+done <"$here/runtime/release"
 if [ ! -x "$java" ]; then
   java=${JAVA_HOME:+$JAVA_HOME/bin/java}
   [ -x "$java" ] || java=java
-  command -v "$java" >/dev/null || fail "no $java: install a JDK, or set JAVA_HOME"
+  command -v "$java" >/dev/null || fail "no $java: install JDK 25 or later, or set JAVA_HOME"
   case $("$java" -version 2>&1) in *' version "'[19]* | *' version "2'[0-4]*)
     fail "$java is older than Java 25: install a newer JDK, or set JAVA_HOME" ;;
   esac
