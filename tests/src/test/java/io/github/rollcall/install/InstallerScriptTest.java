@@ -79,6 +79,18 @@ class InstallerScriptTest {
                 .containsExactly("nginx", "cronie", "docker", "java-25-amazon-corretto-devel", "spal-release", "etcd");
     }
 
+    /** After a failed update, apt's lists do not show which packages exist. */
+    @ParameterizedTest
+    @CsvSource({"0, 78, use a bundle", "100, 69, cannot install openjdk-25-jdk-headless"})
+    void aSystemWithoutAPackageOfTheJdkIsRefusedAtOnce(int update, int exit, String message) throws IOException {
+        record("apt-get", "case $* in *update*) exit " + update + " ;; esac; exit 100");
+        record("apt-cache", "exit 100");
+
+        Run run = run(installer("--package jdk").env("ROLLCALL_RETRY_SECONDS", "0"), exit);
+
+        assertThat(run.err()).contains(message);
+    }
+
     @Test
     void aFailedInstallationIsRetriedAndThenReported() throws IOException {
         record("dnf", "[ -e failed ] || { : >failed; exit 1; }");

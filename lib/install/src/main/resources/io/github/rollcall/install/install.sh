@@ -18,7 +18,8 @@ usage() {
 Usage: sh install.sh [OPTION]... [TOOL]...
 Installs each TOOL in /opt, with its command, manual page, bash completion, systemd units, their scripts and an exclusion from needrestart.
 
-  --package NAME  Also install a system package. The names cron, docker, etcd and jdk work on every supported system.
+  --package NAME  Also install a system package. The names cron, docker, etcd and jdk work on every supported system,
+                  except for jdk on Debian 12.
   --start UNIT    Enable and start a unit. A unit that is already running is restarted, unless its check fails.
   --url URL       The address of the publication (default: $url).
 
@@ -139,8 +140,11 @@ install_packages() {
 
 has_jdk() { javac -version 2>&1 | grep -Eq '^javac (2[5-9]|[3-9][0-9])'; }
 
+# Succeeds only if apt has read all of its sources, and none of them has the package.
+apt_lacks() { has apt-get && apt-get -q --error-on=any update && ! apt-cache show "$1" >/dev/null 2>&1; }
+
 install_jdk() {
-  has_jdk || install_packages openjdk-25-jdk-headless java-25-amazon-corretto-devel
+  has_jdk || apt_lacks openjdk-25-jdk-headless || install_packages openjdk-25-jdk-headless java-25-amazon-corretto-devel
   has_jdk || fail 78 'Rollcall needs JDK 25 or later as javac on the PATH: install or select one, or use a bundle'
 }
 
