@@ -56,6 +56,9 @@ public final class Installer {
     public void install(List<String> tools, String from) throws IOException, InterruptedException {
         ToolSource source = ToolSource.of(from);
         source.requireTools(tools);
+        if ("root".equals(System.getProperty("user.name"))) {
+            SharedJdk.require(JavaCommand.OWN_HOME, lib);
+        }
         if (systemd != null) {
             SystemdUnits.requireUsable(bin);
         }
