@@ -1,6 +1,6 @@
 #cloud-config
 # Like clustercron.yaml, but with the whole script in the user data, where you can change it. It downloads JBang from
-# jbang.dev, the libraries from Maven Central and Rollcall from its catalog. It installs JDK 25, which Debian 12 lacks.
+# jbang.dev, the libraries from Maven Central and Rollcall from its catalog. It does not work on Debian 12, which has no JDK 25.
 # Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /opt/rollcall/ClusterCron.java

@@ -1,7 +1,7 @@
 #cloud-config
 # Like elb-presence.yaml, but installs the tool with JBang instead of a bundle. It downloads JBang from jbang.dev, the
-# libraries from Maven Central and Rollcall from its catalog. It installs JDK 25, which Debian 12 lacks.
-# It is written for Debian, Ubuntu and Amazon Linux 2023.
+# libraries from Maven Central and Rollcall from its catalog.
+# It is written for Debian 13, Ubuntu and Amazon Linux 2023. Debian 12 has no package of JDK 25.
 # Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /etc/default/elb-presence-nginx
