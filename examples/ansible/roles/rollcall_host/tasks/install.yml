@@ -36,6 +36,7 @@
         checksum: "{{ rollcall_host_checksum }}"
         dest: "{{ rollcall_host_folder.path }}/install.sh"
         mode: "0600"
+        timeout: 60
       when: rollcall_host_new_tools | length > 0 and not ansible_check_mode
 
     - name: Run the installer
