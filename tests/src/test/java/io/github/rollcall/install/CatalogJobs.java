@@ -39,7 +39,8 @@ record CatalogJobs(ToolRunner user, Path home) {
                         .aws(moto.url())
                         .on(metadata)
                         .start(home, "")) {
-            awaitResult(run, () -> !moto.targets(group).isEmpty());
+            // A server that exits before this line counts as one that went into the background.
+            awaitResult(run, () -> run.err().contains("elb-presence: ready"));
             assertThat(moto.targets(group)).singleElement().asString().startsWith(id);
 
             Files.createFile(home.resolve("stop"));
