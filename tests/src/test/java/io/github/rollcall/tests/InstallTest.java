@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -260,6 +261,22 @@ class InstallTest {
     void runsOnAnotherJdkWhenItsOwnIsGone() throws IOException {
         // In the environment JAVA_HOME is the one of this process.
         assertTellsItsVersion(with("$here/runtime", "/no/such/jdk").run());
+    }
+
+    @Test
+    void rootCannotInstallForAllUsersWithAPrivateJdk(@TempDir Path closed) throws IOException {
+        Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rwx------"));
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        String mount = "mount --bind '%s' '%s' && exec \"$@\"".formatted(ToolRunner.NEWEST_JDK, closed + "/jdk");
+
+        Run run = ToolRunner.withoutJbang("Install", Files.createDirectory(closed.resolve("jdk")))
+                .under("unshare", "--user", "--map-root-user", "--mount", "sh", "-c", mount, "sh")
+                .args("one", "--from", small.toString(), "--to", bin(folder).toString())
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+        assertThat(run.err()).contains("is in a private or home folder");
+        assertThat(folder).isEmptyDirectory();
     }
 
     @Test
