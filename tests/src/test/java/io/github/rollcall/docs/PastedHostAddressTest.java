@@ -1,5 +1,7 @@
 package io.github.rollcall.docs;
 
+import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
+import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.Programs;
@@ -35,10 +37,11 @@ class PastedHostAddressTest {
         String userData = Files.readString(ToolRunner.root().resolve("examples/cloud-init/etcd-presence.yaml"));
         String setup = Page.named("etcd-cluster.md").block("#!/bin/sh");
 
-        assertThat(output(between(userData, "#!/bin/sh -e\n", "url=")
-                        .replaceAll("(?m)^ +", "")
-                        .replace("> /etc/default/etcd-presence", "")))
-                .contains("PRESENCE=--all --prefix web --host-ip " + expected + "\n");
+        output(between(userData, "#!/bin/sh -e\n", "url=").replaceAll("(?m)^ +", ""));
+
+        Path settings = folder.resolve("etc/default/etcd-presence");
+        assertThat(settings).content().contains("PRESENCE=--all --prefix web --host-ip " + expected + "\n");
+        assertThat(Files.getPosixFilePermissions(settings)).containsExactlyInAnyOrder(OWNER_READ, OWNER_WRITE);
         assertThat(output(between(setup, "/run/ca.key)\n", "rm /run/ca.key")))
                 .contains("subjectAltName=IP:" + expected + ",IP:127.0.0.1,DNS:etcd.example.com ");
     }
@@ -49,8 +52,10 @@ class PastedHostAddressTest {
         return text.substring(from, text.indexOf(end, from));
     }
 
-    private String output(String commands) {
-        Run run = ToolRunner.command("sh", "-ec", commands)
+    /** Runs the commands in the temporary folder, which takes the place of the root directory in their paths. */
+    private String output(String commands) throws IOException {
+        Files.createDirectories(folder.resolve("etc/default"));
+        Run run = ToolRunner.command("sh", "-ec", commands.replaceAll(" /(?!dev/null)", " ./"))
                 .env("PATH", folder + ":/usr/bin:/bin")
                 .start(folder, "");
         assertThat(run.exit()).as("%s", run).isZero();
