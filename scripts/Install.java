@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
             "65:the catalog or JBang's output is malformed",
             "69:the tool cannot be fetched or built",
             "70:the tool does not start, or an internal error occurred",
-            "78:a folder is not writable, another program has the name, or --ref does not exist"
+            "78:a folder is not writable, another program has the name, the JDK is private, or --ref does not exist"
         },
         footer = "  ./jbang install clustercron elb-presence")
 class Install extends Tool {
