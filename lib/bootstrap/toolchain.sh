@@ -10,7 +10,9 @@ or later (Debian: apt-get install openjdk-25-jdk-headless; Amazon Linux: dnf ins
   java=$(dirname "$(readlink -f "$javac")")/java
   # This file answers without starting a JVM.
   version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "${java%/bin/java}/release" 2>/dev/null || true)
-  [ "${version:-$needs_java}" -ge "$needs_java" ] || fail "the JDK at ${java%/bin/java} is too old \
+  [ -n "$version" ] || version=$("$java" -fullversion 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' || true)
+  [ -n "$version" ] || fail "the JDK at ${java%/bin/java} does not start: install version $needs_java or later, or set JAVA_HOME to one" 69
+  [ "$version" -ge "$needs_java" ] || fail "the JDK at ${java%/bin/java} is too old \
 ($version): install version $needs_java or later, or set JAVA_HOME to one" 69
 }
 

@@ -18,6 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command of a tool whose JDK is gone, with another {@code java} on the PATH. */
 class LauncherTest {
+    private static final String UNUSABLE =
+            "java is older than Java 25, or does not start: install JDK 25 or later, or set JAVA_HOME";
+
     @TempDir
     private Path folder;
 
@@ -40,13 +43,17 @@ class LauncherTest {
     }
 
     private void java(String version) throws IOException {
+        writeJava(folder, version, "started");
+    }
+
+    private static void writeJava(Path bin, String version, String output) throws IOException {
         String java = """
                 #!/bin/sh
-                [ "$1" = -version ] || { echo started; exit; }
+                case $1 in -version | -fullversion) ;; *) echo %s; exit ;; esac
                 echo 'Picked up JAVA_TOOL_OPTIONS: -Xmx1g' >&2
-                echo 'openjdk version "%s" 2020-01-01' >&2
+                echo 'openjdk full version "%s"' >&2
                 """;
-        Programs.write(folder.resolve("java"), java.formatted(version));
+        Programs.write(bin.resolve("java"), java.formatted(output, version));
     }
 
     /** Not with 1, which is the JVM's own code, and clustercron's for "not master". */
@@ -61,7 +68,15 @@ class LauncherTest {
     void aJavaThatIsTooOldIsNamed(String version) throws IOException {
         java(version);
 
-        assertFails("java is older than Java 25: install a newer JDK, or set JAVA_HOME");
+        assertFails(UNUSABLE);
+    }
+
+    /** A version manager's wrapper behaves like this if no version is selected. */
+    @Test
+    void aJavaThatDoesNotReportItsVersionIsNamed() throws IOException {
+        Programs.write(folder.resolve("java"), "#!/bin/sh\necho no version is set >&2\nexit 1\n");
+
+        assertFails(UNUSABLE);
     }
 
     @ParameterizedTest
@@ -75,13 +90,15 @@ class LauncherTest {
     @ParameterizedTest
     @CsvSource({"17.0.10, started", "24, started", "25.0.3, own"})
     void aJdkThatWasReplacedWithAnOlderOneIsNotUsed(String version, String expected) throws IOException {
-        Path runtime =
-                Files.createDirectories(folder.resolve("lib/runtime/bin")).getParent();
-        Programs.write(runtime.resolve("bin/java"), "#!/bin/sh\necho own\n");
-        Files.writeString(runtime.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"" + version + "\"\n");
+        Path release = folder.resolve("lib/runtime/release");
+        writeJava(release.resolveSibling("bin"), version, "own");
         java("25");
 
-        assertThat(run().out()).isEqualTo(expected + "\n");
+        assertThat(run().out()).as("without a release file").isEqualTo(expected + "\n");
+        for (String line : List.of("JAVA_VERSION=\"%s\"\n", "JAVA_VERSION=\"%s\"", "JAVA_VERSION=%s\n")) {
+            Files.writeString(release, "IMPLEMENTOR=\"x\"\n" + line.formatted(version));
+            assertThat(run().out()).as("%s", line).isEqualTo(expected + "\n");
+        }
     }
 
     @Test

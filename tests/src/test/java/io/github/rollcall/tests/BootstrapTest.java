@@ -389,6 +389,11 @@ class BootstrapTest {
                 69,
                 tool.env("JAVA_HOME", old.toString()),
                 "the JDK at " + old + " is too old (24): install version 25 or later");
+        Files.delete(old.resolve("release"));
+        Programs.write(old.resolve("bin/java"), "#!/bin/sh\necho 'openjdk full version \"17.0.15+6\"' >&2\n");
+        assertFails(69, tool.env("JAVA_HOME", old.toString()), "the JDK at " + old + " is too old (17)");
+        Programs.write(old.resolve("bin/java"), "#!/bin/sh\nexit 1\n");
+        assertFails(69, tool.env("JAVA_HOME", old.toString()), "the JDK at " + old + " does not start");
         assertFails(
                 69,
                 tool.env("PATH", pathWithout("mvn").toString()).env("JBANG_REPO", folder + "/empty"),

@@ -19,18 +19,24 @@ for jar in $jars; do [ -r "$jar" ] || fail "cannot read $jar: install @TOOL@ aga
 unset IFS
 hide_java_options
 record_environment
+# These two functions succeed only if they have seen version 25 or later. The first one starts no process.
+has_supported_release() {
+  [ -r "$1" ] && while read -r rollcall_line; do
+    case $rollcall_line in 'JAVA_VERSION="2'[5-9]* | 'JAVA_VERSION="'[3-9][0-9]*) return 0 ;; esac
+  done <"$1"
+  return 1
+}
+reports_supported_version() {
+  case $("$1" -fullversion 2>&1) in *' version "2'[5-9]* | *' version "'[3-9][0-9]*) true ;; *) false ;; esac
+}
 java=$here/runtime/bin/java
-# An older JDK can have taken the place of the one that installed the command.
-[ ! -r "$here/runtime/release" ] || while read -r rollcall_line; do
-  case $rollcall_line in 'JAVA_VERSION="'[19]* | 'JAVA_VERSION="2'[0-4]*) java= ;; esac
-done <"$here/runtime/release"
-if [ ! -x "$java" ]; then
+# The JDK that installed the command can have been removed, or replaced with an older one.
+if ! { [ -x "$java" ] && { has_supported_release "$here/runtime/release" || reports_supported_version "$java"; }; }; then
   java=${JAVA_HOME:+$JAVA_HOME/bin/java}
   [ -x "$java" ] || java=java
   command -v "$java" >/dev/null || fail "no $java: install JDK 25 or later, or set JAVA_HOME"
-  case $("$java" -version 2>&1) in *' version "'[19]* | *' version "2'[0-4]*)
-    fail "$java is older than Java 25: install a newer JDK, or set JAVA_HOME" ;;
-  esac
+  reports_supported_version "$java" ||
+    fail "$java is older than Java 25, or does not start: install JDK 25 or later, or set JAVA_HOME"
 fi
 # Java decodes arguments according to the locale. bash prints a warning if this locale is not installed.
 { export ROLLCALL_LC_ALL="$LC_ALL" LC_ALL=C.UTF-8; } 2>/dev/null
