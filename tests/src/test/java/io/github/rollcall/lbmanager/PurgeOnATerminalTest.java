@@ -55,6 +55,8 @@ class PurgeOnATerminalTest {
 
             ToolRunner.Run run = ToolRunner.command("python3", "-c", TERMINAL, answer, "PATH=.:$PATH; " + line)
                     .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
+                    // Without its start-up files, bash would cut the user's history to 500 lines.
+                    .env("HISTFILE", "")
                     .start(folder, "");
 
             assertThat(run.exit()).as("%s", run).isZero();
