@@ -26,13 +26,6 @@
     <dependency>
       <groupId>io.github.rollcall</groupId>
       <artifactId>rollcall-etcd-aws-cluster</artifactId>
-      <exclusions>
-        <!-- The entry point does not use EC2's client, which is the SDK's largest module. -->
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>ec2</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

@@ -6,7 +6,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.github.rollcall.aws.internal.Ec2Query;
 import io.github.rollcall.aws.internal.s3.Encryption;
 import io.github.rollcall.aws.internal.s3.FileRange;
 import io.github.rollcall.aws.internal.s3.S3Bucket;
@@ -14,16 +13,15 @@ import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.harness.Authority;
 import io.github.rollcall.harness.Ports;
 import io.github.rollcall.harness.QuietProxy;
-import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.HeapLimit;
 import io.github.rollcall.tool.internal.TlsSockets;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -259,13 +257,7 @@ final class QuietAwsScenes {
                 () -> AwsErrors.translate(() -> clients.client(ElasticLoadBalancingClient.builder())
                         .describeLoadBalancers(request -> request.marker(text)));
             case EC2_QUERY ->
-                () -> {
-                    try {
-                        Ec2Query.send(clients, "us-east-1", "DescribeInstances", "NextToken=" + text);
-                    } catch (SocketTimeoutException e) {
-                        throw new RollcallException(ExitCode.UNAVAILABLE, "timed out", e);
-                    }
-                };
+                () -> new Ec2Query(clients, "us-east-1").call("DescribeInstances", Map.of("NextToken", text));
             case S3_WRITE -> () -> bucket.write("object", text);
             case S3_READ ->
                 () -> assertThat(bucket.read("object").orElseThrow().text()).isEqualTo(PADDING);
@@ -364,20 +356,27 @@ final class QuietAwsScenes {
 
     private static void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
-            exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
+            InputStream request = exchange.getRequestBody();
+            boolean isEc2 =
+                    new String(request.readNBytes(24), StandardCharsets.US_ASCII).equals("Action=DescribeInstances");
+            request.transferTo(OutputStream.nullOutputStream());
             exchange.getResponseHeaders().set("ETag", "\"1\"");
             if (exchange.getRequestMethod().equals("PUT")) {
                 exchange.getResponseHeaders().set("Padding", PADDING);
                 exchange.sendResponseHeaders(200, -1);
                 return;
             }
-            String text = exchange.getRequestMethod().equals("GET") ? PADDING : document(exchange.getRequestURI());
+            String text =
+                    exchange.getRequestMethod().equals("GET") ? PADDING : document(exchange.getRequestURI(), isEc2);
             exchange.sendResponseHeaders(200, text.length());
             exchange.getResponseBody().write(text.getBytes(StandardCharsets.US_ASCII));
         }
     }
 
-    private static String document(URI request) {
+    private static String document(URI request, boolean isEc2) {
+        if (isEc2) {
+            return "<DescribeInstancesResponse><nextToken>" + PADDING + "</nextToken></DescribeInstancesResponse>";
+        }
         if (request.getQuery() == null) {
             return "<DescribeLoadBalancersResponse><DescribeLoadBalancersResult><LoadBalancerDescriptions/><NextMarker>"
                     + PADDING + "</NextMarker></DescribeLoadBalancersResult></DescribeLoadBalancersResponse>";

@@ -3,6 +3,7 @@ package io.github.rollcall.compatibility;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.AwsOptions;
+import io.github.rollcall.aws.internal.Ec2Reader;
 import io.github.rollcall.containers.docker.DockerContainers;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdConnection;
@@ -33,7 +34,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
-import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.sts.StsClient;
 
 /** A user's tool that uses one part of the library. Code that names a type of the SDK is in a class of its own. */
@@ -128,7 +128,7 @@ final class DependencyProbe extends Tool implements Monitored {
         static int find(AwsClients aws, ClusterOptions cluster, EtcdOptions etcd) {
             ScalingGroupReader groups = new ScalingGroupReader(
                     () -> aws.client(AutoScalingClient.builder()),
-                    () -> aws.client(Ec2Client.builder()),
+                    () -> Ec2Reader.of(aws),
                     cluster.group(),
                     null,
                     System::nanoTime);

@@ -42,11 +42,7 @@ class MergedJarDependenciesTest {
             "Lifecycle hooks",
             List.of("software.amazon.awssdk:autoscaling"),
             "etcd clusters in a group",
-            List.of(
-                    "software.amazon.awssdk:autoscaling",
-                    "software.amazon.awssdk:ec2",
-                    "io.etcd:jetcd-core",
-                    "software.amazon.awssdk:s3"),
+            List.of("software.amazon.awssdk:autoscaling", "io.etcd:jetcd-core", "software.amazon.awssdk:s3"),
             "etcd",
             List.of("io.etcd:jetcd-core"),
             "Docker",

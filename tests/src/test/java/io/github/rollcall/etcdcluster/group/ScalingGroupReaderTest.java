@@ -2,9 +2,13 @@ package io.github.rollcall.etcdcluster.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.aws.internal.Ec2Instance;
+import io.github.rollcall.aws.internal.Ec2Reader;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcdcluster.ClusterScene;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,12 +18,6 @@ import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGrou
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsResponse;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingInstancesRequest;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingInstancesResponse;
-import software.amazon.awssdk.services.ec2.Ec2Client;
-import software.amazon.awssdk.services.ec2.model.DescribeInstanceTypesRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeInstanceTypesResponse;
-import software.amazon.awssdk.services.ec2.model.DescribeInstancesRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeInstancesResponse;
-import software.amazon.awssdk.services.ec2.model.Instance;
 
 /** What EC2 tells of members that are no instance of the group. */
 public class ScalingGroupReaderTest {
@@ -44,7 +42,7 @@ public class ScalingGroupReaderTest {
     }
 
     /** By id it tells of the group's instance, by address of another VPC's. */
-    public static final class Ec2 extends Client implements Ec2Client {
+    public static final class Ec2 implements Ec2Reader {
         private final UnaryOperator<String> address;
 
         public Ec2(UnaryOperator<String> address) {
@@ -52,26 +50,21 @@ public class ScalingGroupReaderTest {
         }
 
         @Override
-        public DescribeInstanceTypesResponse describeInstanceTypes(DescribeInstanceTypesRequest request) {
-            assertThat(request.instanceTypesAsStrings()).containsExactly("t3.medium");
-            return DescribeInstanceTypesResponse.builder()
-                    .instanceTypes(t -> t.vCpuInfo(v -> v.defaultVCpus(2)).memoryInfo(m -> m.sizeInMiB(4096L)))
-                    .build();
+        public InstanceType instanceType(String name) {
+            assertThat(name).isEqualTo("t3.medium");
+            return new InstanceType(2, 4096);
         }
 
         @Override
-        public DescribeInstancesResponse describeInstances(DescribeInstancesRequest request) {
-            boolean isById = request.filters().get(0).name().equals("instance-id");
-            String id = isById ? ClusterScene.A : ClusterScene.D;
-            Instance instance = Instance.builder()
-                    .instanceId(id)
-                    .vpcId("vpc-of-" + id)
-                    .privateIpAddress(address.apply(id))
-                    .state(s -> s.name("running"))
-                    .build();
-            return DescribeInstancesResponse.builder()
-                    .reservations(r -> r.instances(instance))
-                    .build();
+        public List<Ec2Instance> instances(Filter filter, Filter... further) {
+            String id = filter.name().equals("instance-id") ? ClusterScene.A : ClusterScene.D;
+            Optional<String> vpc = Optional.of("vpc-of-" + id);
+            return List.of(new Ec2Instance(
+                    id,
+                    Ec2Instance.State.RUNNING,
+                    vpc,
+                    List.of(new Ec2Instance.Address(address.apply(id), vpc)),
+                    Map.of()));
         }
     }
 

@@ -3,7 +3,10 @@ package io.github.rollcall.etcdcluster.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.Ec2Reader;
 import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.ClusterScene;
@@ -17,6 +20,7 @@ import io.github.rollcall.tool.Shutdown;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -91,7 +95,10 @@ public class MemberUpkeepTest extends ClusterScene {
                     awsCalls.incrementAndGet();
                     return Moto.shared().scaling;
                 },
-                () -> Moto.shared().ec2,
+                () -> Ec2Reader.of(new AwsClients(
+                        new AwsClients.Settings("us-east-1", Moto.shared().url(), Duration.ofMinutes(1), 3),
+                        new InstanceMetadataClient(Map.of()),
+                        Map.of())),
                 lab.group,
                 node.id,
                 System::nanoTime);

@@ -211,7 +211,7 @@ public final class AwsClients {
         return factory.create(builder, region, credentialsFor(builder, region, factory), interceptors);
     }
 
-    private CallObserver observer() {
+    CallObserver observer() {
         return new CallObserver(calls, credentials::origin, Optional.of(credentials));
     }
 

@@ -2,6 +2,7 @@ package io.github.rollcall.aws;
 
 import io.github.rollcall.aws.internal.credentials.CredentialCache;
 import io.github.rollcall.tool.Log;
+import java.net.URI;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentMap;
@@ -14,6 +15,7 @@ import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.interceptor.SdkExecutionAttribute;
+import software.amazon.awssdk.http.SdkHttpRequest;
 
 /** Counts attempts, records the endpoint and the credentials of a failed call, and discards rejected credentials. */
 @NullMarked
@@ -38,21 +40,30 @@ final class CallObserver implements ExecutionInterceptor {
 
     @Override
     public void afterTransmission(Context.AfterTransmission context, ExecutionAttributes attributes) {
-        String operation = attributes.getAttribute(SdkExecutionAttribute.OPERATION_NAME);
-        int status = context.httpResponse().statusCode();
+        responded(
+                attributes.getAttribute(SdkExecutionAttribute.OPERATION_NAME),
+                context.httpResponse().statusCode());
+    }
+
+    /** Counts an attempt that has received a response. */
+    void responded(String operation, int status) {
         calls.computeIfAbsent(operation + " " + status, key -> new LongAdder()).increment();
         Log.of("aws").debug("called", "operation", operation, "status", status);
     }
 
     @Override
     public void onExecutionFailure(Context.FailedExecution context, ExecutionAttributes attributes) {
-        Throwable error = context.exception();
-        context.httpRequest().ifPresent(request -> error.addSuppressed(new AwsErrors.SentTo(request.getUri())));
+        failed(context.exception(), context.httpRequest().map(SdkHttpRequest::getUri), accessKeyId(context));
+    }
+
+    /** Adds the endpoint and the source of the credentials to the error, and discards the credentials if AWS has rejected them. */
+    void failed(Throwable error, Optional<URI> endpoint, String accessKeyId) {
+        endpoint.ifPresent(url -> error.addSuppressed(new AwsErrors.SentTo(url)));
         error.addSuppressed(new AwsErrors.SignedWith(origin.get()));
         if (cache.isEmpty() || !AwsErrors.isAboutCredentials(error)) {
             return;
         }
-        if (UNKNOWN_KEY.contains(AwsErrors.code(error)) && cache.get().replaceUnknownKey(accessKeyId(context))) {
+        if (UNKNOWN_KEY.contains(AwsErrors.code(error)) && cache.get().replaceUnknownKey(accessKeyId)) {
             error.addSuppressed(new AwsErrors.CredentialsReplaced());
         } else {
             cache.get().invalidate();

@@ -1,12 +1,12 @@
 package io.github.rollcall.aws.internal;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.Ec2Query;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.HttpReply;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,22 +57,19 @@ public final class Ec2DryRun {
     public static Finding probe(AwsClients aws, String region, String operation) {
         Permission permission = Permission.of("ec2:" + operation);
         try {
-            HttpReply reply = Ec2Query.send(aws, region, operation, "DryRun=true");
+            var _ = SingleAttempt.of(() -> new Ec2Query(aws, region).call(operation, Map.of("DryRun", "true")));
             // An emulator may ignore DryRun and return the result, which shows the permission too.
-            if (reply.status() == 200 && reply.text().contains("<" + operation + "Response")) {
-                return permission.allowed();
-            }
-            String code = Ec2Query.errorCode(reply).orElse("HTTP " + reply.status());
+            return permission.allowed();
+        } catch (RollcallException e) {
+            String code = AwsErrors.code(e);
             return switch (code) {
                 case "DryRunOperation" -> permission.allowed();
                 case "UnauthorizedOperation", "AccessDenied" ->
                     Finding.warning(
                             permission.action() + " is denied on *", "allow it if a load balancer refuses a request");
+                case "" -> Finding.notChecked("the dry run of " + permission.action() + " failed: " + e.problem());
                 default -> Finding.notChecked("the dry run of " + permission.action() + " returned " + code);
             };
-        } catch (IOException e) {
-            return Finding.notChecked(
-                    "the dry run of " + permission.action() + " failed: " + RollcallException.reason(e));
         }
     }
 }

@@ -26,7 +26,7 @@ public final class SingleAttempt {
     }
 
     /** Returns true if this thread is inside {@link #of}. */
-    static boolean isActive() {
+    public static boolean isActive() {
         return IS_ACTIVE.get();
     }
 

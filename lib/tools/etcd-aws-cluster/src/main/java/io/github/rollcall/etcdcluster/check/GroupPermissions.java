@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.check;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.AutoScalingReader;
+import io.github.rollcall.aws.internal.Ec2Reader;
 import io.github.rollcall.aws.internal.Permission;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
@@ -9,8 +10,6 @@ import io.github.rollcall.check.internal.Finding;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
-import software.amazon.awssdk.services.ec2.Ec2Client;
-import software.amazon.awssdk.services.ec2.model.Filter;
 
 /**
  * Tests the permissions that reading a group needs. The requests name resources that do not exist, so no request depends on
@@ -34,13 +33,8 @@ public record GroupPermissions(Checklist list, Fact<AwsClients> aws, UnaryOperat
         Fact<?> group = add(
                 "autoscaling:DescribeAutoScalingGroups",
                 clients -> AutoScalingReader.of(clients).group("rollcall-check"));
-        return group.after(add(
-                "ec2:DescribeInstances",
-                clients -> clients.client(Ec2Client.builder())
-                        .describeInstances(request -> request.filters(Filter.builder()
-                                .name("instance-id")
-                                .values(NO_INSTANCE)
-                                .build()))));
+        return group.after(
+                add("ec2:DescribeInstances", clients -> Ec2Reader.of(clients).instance(NO_INSTANCE)));
     }
 
     private Fact<?> add(String action, Function<AwsClients, ?> request) {

@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster.commands;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.Ec2Reader;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdOptions;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
-import software.amazon.awssdk.services.ec2.Ec2Client;
 
 /** Builds the service of each mode of {@code etcd-aws-cluster} from the options that the modes share. It makes no request. */
 @NullMarked
@@ -66,7 +66,7 @@ public final class ClusterCommands {
     public EtcdClusterService service(@Nullable InstanceIdentity me, Shutdown shutdown) {
         ScalingGroupReader groups = new ScalingGroupReader(
                 () -> clients.client(AutoScalingClient.builder()),
-                () -> clients.client(Ec2Client.builder()),
+                () -> Ec2Reader.of(clients),
                 cluster.group(),
                 me == null ? null : me.id(),
                 shutdown::nanoTime);

@@ -1,7 +1,8 @@
 package io.github.rollcall.etcdcluster.group;
 
-import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.AutoScalingReader;
+import io.github.rollcall.aws.internal.Ec2Instance;
+import io.github.rollcall.aws.internal.Ec2Reader;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdUrls;
 import io.github.rollcall.etcdcluster.history.GroupFinder;
@@ -12,7 +13,6 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Diagnosis;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,33 +25,24 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
-import software.amazon.awssdk.services.ec2.Ec2Client;
-import software.amazon.awssdk.services.ec2.model.Instance;
-import software.amazon.awssdk.services.ec2.model.InstanceIpv6Address;
-import software.amazon.awssdk.services.ec2.model.InstanceNetworkInterface;
-import software.amazon.awssdk.services.ec2.model.InstancePrivateIpAddress;
-import software.amazon.awssdk.services.ec2.model.InstanceTypeInfo;
 
 /** Reads the group from Auto Scaling and its instances' addresses from EC2. Not thread-safe. */
 public final class ScalingGroupReader {
     /** A whole group that waits must not run into AWS's rate limits. */
     private static final Duration FRESH = Duration.ofSeconds(4);
 
-    private static final int MOST_FILTER_VALUES = 200;
-
     private final AutoScalingReader scaling;
-    private final Supplier<Ec2Client> ec2;
+    private final Supplier<Ec2Reader> ec2;
     private final String instanceId;
     private final boolean isOwnGroup;
     private final LongSupplier nanoTime;
 
     /** Of all instances that were asked for by id: in another VPC an address is another's. */
-    private final Set<String> vpcs = new HashSet<>();
+    private final Set<Optional<String>> vpcs = new HashSet<>();
 
-    private final Map<String, InstanceTypeInfo> instanceTypes = new HashMap<>();
+    private final Map<String, Ec2Reader.InstanceType> instanceTypes = new HashMap<>();
 
     private String name;
     private String arn;
@@ -61,7 +52,7 @@ public final class ScalingGroupReader {
     /** Makes no client until it is read. @param name null for this instance's group @param nanoTime as {@link System#nanoTime()} */
     public ScalingGroupReader(
             Supplier<AutoScalingClient> scaling,
-            Supplier<Ec2Client> ec2,
+            Supplier<Ec2Reader> ec2,
             String name,
             String instanceId,
             LongSupplier nanoTime) {
@@ -117,23 +108,14 @@ public final class ScalingGroupReader {
             return Integer.parseInt(member.weightedCapacity());
         }
         return switch (Objects.toString(capacityType, "units")) {
-            case "vcpu" -> instanceType(member.instanceType()).vCpuInfo().defaultVCpus();
-            case "memory-mib" ->
-                Math.toIntExact(instanceType(member.instanceType()).memoryInfo().sizeInMiB());
+            case "vcpu" -> instanceType(member.instanceType()).vcpus();
+            case "memory-mib" -> instanceType(member.instanceType()).memoryMib();
             default -> 1;
         };
     }
 
-    private InstanceTypeInfo instanceType(String type) {
-        return instanceTypes.computeIfAbsent(
-                type,
-                unused -> AwsErrors.translate(() -> ec2.get()
-                                .describeInstanceTypes(r -> r.instanceTypesWithStrings(type))
-                                .instanceTypes())
-                        .stream()
-                        .findFirst()
-                        .orElseThrow(() -> new RollcallException(
-                                ExitCode.UNAVAILABLE, "EC2 did not describe the instance type " + type)));
+    private Ec2Reader.InstanceType instanceType(String type) {
+        return instanceTypes.computeIfAbsent(type, _ -> ec2.get().instanceType(type));
     }
 
     private AutoScalingGroup describe() {
@@ -209,39 +191,14 @@ public final class ScalingGroupReader {
     /** The instances that a filter matches, by id. A filter leaves unknown ids out, where asking by id would fail. */
     private Map<String, GroupInstance> instances(String filter, List<String> values) {
         Map<String, GroupInstance> found = new HashMap<>();
-        for (int i = 0; i < values.size(); i += MOST_FILTER_VALUES) {
-            List<String> some = values.subList(i, Math.min(i + MOST_FILTER_VALUES, values.size()));
-            AwsErrors.translate(() -> ec2
-                            .get()
-                            .describeInstancesPaginator(
-                                    r -> r.filters(f -> f.name(filter).values(some)))
-                            .reservations()
-                            .stream()
-                            .flatMap(r -> r.instances().stream())
-                            .filter(x -> filter.equals("instance-id") || vpcs.contains(x.vpcId()))
-                            .toList())
-                    .forEach(x -> {
-                        vpcs.add(x.vpcId());
-                        String state = x.state().nameAsString();
-                        found.put(x.instanceId(), new GroupInstance(x.instanceId(), null, state, addresses(x), 1));
-                    });
+        for (Ec2Instance instance : ec2.get().instances(new Ec2Reader.Filter(filter, values))) {
+            if (filter.equals("instance-id") || vpcs.contains(instance.vpc())) {
+                vpcs.add(instance.vpc());
+                found.put(
+                        instance.id(),
+                        new GroupInstance(instance.id(), null, instance.state().text(), instance.ips(), 1));
+            }
         }
         return found;
-    }
-
-    /** All private addresses: the primary interface's first one, then its others, then the other interfaces'. */
-    private static List<String> addresses(Instance instance) {
-        Stream<String> ofInterfaces = instance.networkInterfaces().stream()
-                .sorted(Comparator.comparing((InstanceNetworkInterface n) ->
-                        n.attachment() == null ? 0 : n.attachment().deviceIndex()))
-                .flatMap(n -> Stream.concat(
-                        n.privateIpAddresses().stream().map(InstancePrivateIpAddress::privateIpAddress),
-                        n.ipv6Addresses().stream()
-                                .map(InstanceIpv6Address::ipv6Address)
-                                .sorted()));
-        return Stream.concat(Stream.of(instance).map(Instance::privateIpAddress), ofInterfaces)
-                .filter(Objects::nonNull)
-                .distinct()
-                .toList();
     }
 }
