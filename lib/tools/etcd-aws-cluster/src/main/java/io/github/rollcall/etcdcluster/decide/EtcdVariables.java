@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.decide;
 
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.etcd.internal.Runbooks;
+import io.github.rollcall.etcdcluster.node.EffectiveVariables;
 import io.github.rollcall.etcdcluster.node.EtcdPort;
 import io.github.rollcall.etcdcluster.observe.ClusterView;
 import io.github.rollcall.tool.ExitCode;
@@ -28,10 +29,11 @@ public final class EtcdVariables {
     /** Returns one finding for each conflict. */
     public static List<Finding> conflicts(ClusterView view) {
         EtcdVariables given = new EtcdVariables(view.options().variables());
-        if (!given.value("ETCD_CONFIG_FILE").isEmpty()) {
+        if (EffectiveVariables.hasConfigFile(given.variables)) {
             // etcd then ignores the user's other variables too.
             return List.of(Finding.warning(
-                    "ETCD_CONFIG_FILE is set, so etcd will ignore this tool's output, and each node can start its own cluster",
+                    EffectiveVariables.CONFIG_FILE
+                            + " is set, so etcd will ignore this tool's output, and a node without data is refused",
                     "see " + Runbooks.VARIABLES));
         }
         for (EtcdPort port : EtcdPort.values()) {

@@ -4,6 +4,7 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.node.ClusterOptions;
+import io.github.rollcall.etcdcluster.node.EffectiveVariables;
 import io.github.rollcall.etcdcluster.observe.ClusterView;
 import io.github.rollcall.etcdcluster.observe.Decision;
 import io.github.rollcall.etcdcluster.probe.ProbeResult;
@@ -28,7 +29,23 @@ public final class StartRules {
         }
         // An unprintable token must be reported before any member is changed.
         checkToken(view);
-        return misplacedData(view).orElseGet(() -> withoutData(view));
+        return ignoredOutput(view)
+                .map(Decision.class::cast)
+                .or(() -> misplacedData(view))
+                .orElseGet(() -> withoutData(view));
+    }
+
+    /** Refuses a node without data if its etcd would ignore the output, and would therefore start a cluster of its own. */
+    public static Optional<Decision.Refuse> ignoredOutput(ClusterView view) {
+        if (view.data().isInitialised()
+                || !EffectiveVariables.hasConfigFile(view.options().variables())) {
+            return Optional.empty();
+        }
+        return Optional.of(Decision.Refuse.withRemedy(
+                EffectiveVariables.CONFIG_FILE
+                        + " is set, so etcd would ignore this tool's output and start its own cluster",
+                "move the file's settings, including its data directory, into variables, and remove this variable; see "
+                        + Runbooks.VARIABLES));
     }
 
     public static void checkToken(ClusterView view) {

@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
 /** Reads etcd's variables as etcd does. */
 @NullMarked
 public final class EffectiveVariables {
+    public static final String CONFIG_FILE = "ETCD_CONFIG_FILE";
     public static final String FORCE_NEW_CLUSTER = "ETCD_FORCE_NEW_CLUSTER";
 
     /** etcd parses a boolean with Go's {@code strconv.ParseBool}. */
@@ -16,7 +17,12 @@ public final class EffectiveVariables {
 
     /** Returns the value that etcd would use, or an empty string. With a configuration file, etcd ignores its variables. */
     static String value(Map<String, String> variables, String name) {
-        return variables.getOrDefault("ETCD_CONFIG_FILE", "").isEmpty() ? variables.getOrDefault(name, "") : "";
+        return hasConfigFile(variables) ? "" : variables.getOrDefault(name, "");
+    }
+
+    /** Returns true if etcd would read a configuration file, and ignore its variables and this tool's output. */
+    public static boolean hasConfigFile(Map<String, String> variables) {
+        return !variables.getOrDefault(CONFIG_FILE, "").isEmpty();
     }
 
     /** Returns true if etcd would read the variable as true. */

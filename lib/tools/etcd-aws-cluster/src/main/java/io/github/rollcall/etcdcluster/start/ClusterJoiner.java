@@ -152,6 +152,10 @@ public final class ClusterJoiner implements AutoCloseable {
         if (unprobed.data().isInitialised() && !dependencies.hasFailed(Dependency.TOKEN)) {
             dependencies.passes(Dependency.TOKEN, () -> StartRules.checkToken(unprobed));
         }
+        // This precedes the offer, because the other nodes would count this node as a founder.
+        StartRules.ignoredOutput(unprobed).ifPresent(refusal -> {
+            throw refusal.failure();
+        });
         dependencies.confirm(unprobed, observer.log());
         ClusterView view = bootstrap.observe(unprobed);
         if (view.mayFound()) {
