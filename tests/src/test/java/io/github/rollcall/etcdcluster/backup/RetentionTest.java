@@ -132,6 +132,31 @@ class RetentionTest {
     }
 
     @Test
+    void aSingleRunMakesLaterSingleRunsKeepMoreButNeverLess() {
+        RetentionRule later = new RetentionRule.RecordedOrDefault().forOneRun();
+        Retention many = new Retention(100, 0, 0, 0);
+        RecordedPolicy ofMany = new RetentionRule.Given(many).policy(RecordedPolicy.NONE);
+
+        assertThat(later.policy(byHand(ONLY_NEWEST, RecordedPolicy.NONE)).current())
+                .isEqualTo(DEFAULTS.text());
+        assertThat(later.policy(byHand(ONLY_NEWEST, ofMany))).isEqualTo(ofMany);
+        assertThat(later.policy(byHand(many, RecordedPolicy.NONE)).current())
+                .isEqualTo("last=100,hourly=24,daily=7,weekly=4");
+        assertThat(later.policy(byHand(Retention.KEEP_ALL, ofMany)).current()).isEqualTo("all");
+    }
+
+    @Test
+    void aSingleRunWithoutOptionsFollowsTheDaemonAndRecordsNoPolicyOfItsOwn() {
+        RetentionRule later = new RetentionRule.RecordedOrDefault().forOneRun();
+        RecordedPolicy ofFew = new RetentionRule.Given(ONLY_NEWEST).policy(RecordedPolicy.NONE);
+        RecordedPolicy ofLaterRelease = new RecordedPolicy("monthly=12", "monthly=12");
+
+        for (RecordedPolicy recorded : List.of(RecordedPolicy.NONE, ofFew, ofLaterRelease)) {
+            assertThat(later.policy(recorded)).isEqualTo(recorded);
+        }
+    }
+
+    @Test
     void aPolicyOfVersion040CountsOnlyIfItKeepsMore() {
         RetentionRule watch = new RetentionRule.RecordedOrDefault();
 

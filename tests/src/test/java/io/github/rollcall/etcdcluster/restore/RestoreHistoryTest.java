@@ -226,8 +226,9 @@ class RestoreHistoryTest {
         assertThat(lab.keys()).hasSize(16);
 
         assertThat(lab.tool(first, keepTwo).run().err()).contains("recording a new retention policy");
-        assertThat(lab.tool(first, "--backup").run().exit()).isZero();
         assertThat(lab.keys()).hasSize(2);
+        assertThat(lab.tool(first, "--backup").run().err()).contains("stored").doesNotContain("deleted");
+        assertThat(lab.keys()).hasSize(3);
     }
 
     @Test

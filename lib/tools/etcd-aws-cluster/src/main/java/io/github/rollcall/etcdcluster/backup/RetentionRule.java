@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Determines a run's retention policy from its options and from the policy that the store has recorded. A single run can make
- * {@code --watch} keep more than the daemon's own policy, but never less. Immutable.
+ * later runs keep more than the defaults or the policy of {@code --watch}, but never less. Immutable.
  */
 @NullMarked
 sealed interface RetentionRule {
@@ -103,11 +103,16 @@ sealed interface RetentionRule {
         }
     }
 
-    /** A single run without {@code --keep-} options records nothing, because a daemon of version 0.3.0 may have another policy. */
+    /**
+     * A single run without {@code --keep-} options keeps what {@code --watch} without them would keep. It records no policy if the
+     * store has none, because a daemon of version 0.3.0 may have another policy.
+     */
     record RecordedOnly() implements RetentionRule {
         @Override
         public RecordedPolicy policy(RecordedPolicy recorded) {
-            return recorded;
+            RecordedPolicy raised = new RecordedOrDefault().policy(recorded);
+            boolean keepsEnough = Retention.parse(raised.current()).equals(Retention.parse(recorded.current()));
+            return recorded.isEmpty() || keepsEnough ? recorded : raised;
         }
 
         @Override
