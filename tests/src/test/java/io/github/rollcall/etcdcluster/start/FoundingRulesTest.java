@@ -157,6 +157,13 @@ class FoundingRulesTest extends ClusterScene {
         assertThat(published().decided()).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"i-1, true", "old-i-2, true", "i-2, false", "i, false"})
+    void aFounderIsFoundByItsWholeName(String name, boolean isFounder) {
+        assertThat(Bootstrap.isFounder(name, "i-1=http://10.0.0.1:2380,old-i-2=http://10.0.0.2:2380"))
+                .isEqualTo(isFounder);
+    }
+
     @Test
     void anUnpublishedListIsNotAgreedAndTheGroupIsReadAgain() {
         ScalingGroup before = observer.groups().read();

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -133,7 +134,7 @@ public final class Bootstrap implements AutoCloseable {
         while (offers.isOpen() && shutdown.nanoTime() - end < 0) {
             // A node that is not in the list may object forever, so only founders count.
             List<ProbeResult> founders = observer.probed(view, view.peerUrl()).probes().stream()
-                    .filter(probe -> probe.offer() != null && list.contains(probe.who() + "="))
+                    .filter(probe -> probe.offer() != null && isFounder(probe.who(), list))
                     .toList();
             for (ProbeResult founder : founders) {
                 if (founder.offer().objectsTo(list, token)) {
@@ -147,6 +148,11 @@ public final class Bootstrap implements AutoCloseable {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns true if a list in the form of {@code ETCD_INITIAL_CLUSTER} has a member with exactly this name. */
+    static boolean isFounder(String name, String list) {
+        return Stream.of(list.split(",", -1)).anyMatch(member -> member.startsWith(name + "="));
     }
 
     /** Keeps the offer for a moment after a refusal that concerns the backups, so that every founder reports that refusal. */
