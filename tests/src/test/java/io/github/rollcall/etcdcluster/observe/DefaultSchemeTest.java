@@ -3,7 +3,6 @@ package io.github.rollcall.etcdcluster.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.compatibility.PreviousRelease;
 import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
@@ -76,8 +75,8 @@ class DefaultSchemeTest {
 
     @Test
     @Tag("servers")
-    void anOpenClusterOfThePreviousReleaseStaysOpenAndFailsTheCheck() {
-        start(founder, founder.own(PreviousRelease.tool("EtcdAwsCluster")), "http");
+    void anOpenClusterStaysOpenAndFailsTheCheck() {
+        start(founder, founder.tool("--client-scheme", "http", "--peer-scheme", "http"), "http");
         lab.write("/kept");
         founder.kill();
 

@@ -124,10 +124,7 @@ class UnitSettingsBootTest extends BootScene {
     private void assertSameAsReleased(Unit unit, String settings, String dropIn) {
         assertThat(calls("current", unit, settings, dropIn))
                 .as("%s with %s and %s", unit, settings, dropIn)
-                .isEqualTo(calls("released", unit, settings, dropIn).stream()
-                        // This value is now the tool's default.
-                        .map(call -> call.replace("|--switch-timeout|10m", ""))
-                        .toList());
+                .isEqualTo(calls("released", unit, settings, dropIn));
     }
 
     /** Returns the arguments of each command that a start and a stop run. */
