@@ -16,7 +16,9 @@ public enum Format {
     /** This version adds the account to the scripts' records. */
     V6("0.13.0"),
     /** This sample adds Route 53 changes, imported keys, the optional fields of the scripts' records, and marks of deregistrations. */
-    V7("0.19.0");
+    V7("0.19.0"),
+    /** This version adds lbmanager's records of existing and retiring members, and the lock in S3. */
+    V8("0.20.0");
 
     private final String release;
 

@@ -79,6 +79,18 @@ final class OptionalFeatures implements AutoCloseable {
         return succeeded(history.run());
     }
 
+    /** Returns the job {@code locked}, which holds the lock in S3 while it runs. */
+    ToolCommand lockedJob() {
+        return withS3Store().args("--instance-id=" + fleet.instance, "--job=locked", "--no-overlap", "elb", "web");
+    }
+
+    /** Starts a run of {@link #lockedJob} that continues. */
+    void startLockedRun() {
+        ToolRun run = lockedJob().args("sh", "-c", "echo started >&2; exec sleep 1200").start();
+        cleanUp.push(fleet.stopperOf(run));
+        run.awaitSaid("started", 1);
+    }
+
     /** Runs a job with its store in the bucket. The slot is 50 years long, so it is still the current one when a test reads it. */
     ToolRun jobInS3(String name, String script) {
         return withS3Store()

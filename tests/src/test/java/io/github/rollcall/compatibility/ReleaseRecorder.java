@@ -1,5 +1,6 @@
 package io.github.rollcall.compatibility;
 
+import io.github.rollcall.etcd.EtcdConnection;
 import static io.github.rollcall.compatibility.OptionalFeatures.succeeded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -88,6 +89,12 @@ class ReleaseRecorder {
                 OptionalFeatures features = new OptionalFeatures(fleet)) {
             recordHeartbeats(features, to);
         }
+        try (Fleet fleet = new Fleet(tools::get, folder.resolve("lock"));
+                OptionalFeatures features = new OptionalFeatures(fleet)) {
+            features.startLockedRun();
+            new StoreSample(to.resolve("lock-store")).record(features.s3, features.bucket, "cron/jobs/locked/lock");
+        }
+        recordReplacement(tools.get("lbmanager"), to);
         recordMembersThatAreOut(StoredScriptRecordsTest.SCRIPT, 2, folder, to.resolve("members-out"));
         try (EtcdServer etcd = EtcdServer.start("--enable-v2")) {
             String script = recordsWithFields(etcd);
@@ -114,6 +121,23 @@ class ReleaseRecorder {
                         .run());
             }
             write(to.resolve("dns-keys.json"), etcd.all("/"));
+        }
+    }
+
+    /** Records a target group in which i-1 is existing, and i-2 waits for its unhealthy successor i-3. */
+    private static void recordReplacement(ToolRunner lbmanager, Path to) throws IOException {
+        String folder = "/lbManager/alb/us-east-1/api/multiple/";
+        try (StrictAws aws = StrictAws.inRealTime().withoutLimits();
+                EtcdServer server = EtcdServer.start();
+                EtcdConnection etcd = server.connect()) {
+            aws.targetGroup("api").healthyAfter(Duration.ZERO).with("i-1", "i-2").failHealthChecks("i-3");
+            ToolRunner once =
+                    lbmanager.aws(aws.url()).args("--once", "--switch-timeout=1s", "--endpoints=" + server.url());
+            server.put(folder + "i-2", "");
+            succeeded(once.run());
+            etcd.transaction().delete(folder + "i-2").put(folder + "i-3", "").commit();
+            assertThat(once.run().exit()).isEqualTo(75);
+            write(to.resolve("replacement-keys.json"), server.all("/"));
         }
     }
 

@@ -1,5 +1,9 @@
 package io.github.rollcall.compatibility;
 
+import java.util.HashMap;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.ToolCommand;
 import static io.github.rollcall.compatibility.StoredFeatureDataTest.json;
 import static io.github.rollcall.compatibility.StoredFeatureDataTest.strings;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Opens lbmanager's records of Route 53 changes and of imported keys, and elb-presence's mark of a deregistration. */
+/** Opens lbmanager's records of members, of Route 53 changes and of imported keys, and elb-presence's mark of a deregistration. */
 class StoredBalancerRecordsTest {
     static final String IMPORTED = "/lbManager/elb/us-east-1/web/multiple/i-1";
 
@@ -48,6 +52,33 @@ class StoredBalancerRecordsTest {
                             .singleElement()
                             .satisfies(key -> assertThat(log.last(kind, key.split(folder, 2)[1]))
                                     .contains(keys.get(key))));
+        }
+    }
+
+    /** Only the records show that i-1 is existing, and that the unhealthy i-3 has never served. */
+    @ParameterizedTest
+    @EnumSource(from = "V8")
+    void existingAndRetiringMembersStay(Format format) throws IOException {
+        Map<String, String> keys = new HashMap<>(strings(json(format, "replacement-keys.json")));
+        // The sample is from another cluster, which would suspend all removals.
+        keys.remove("/rollcall/lbmanager/lbManager/cluster");
+        try (EtcdServer server = EtcdServer.start();
+                StrictAws aws = StrictAws.inRealTime().withoutLimits()) {
+            keys.forEach(server::put);
+            Balancer api = aws.targetGroup("api")
+                    .healthyAfter(Duration.ZERO)
+                    .with("i-1", "i-2", "i-3")
+                    .failHealthChecks("i-3");
+            ToolCommand once = InProcess.script("LbManager")
+                    .aws(aws.url())
+                    .args("--once", "--switch-timeout=1s", "--endpoints=" + server.url());
+
+            assertThat(once.run().exit()).isEqualTo(75);
+            assertThat(api.registered()).map(Member::id).containsExactlyInAnyOrder("i-1", "i-2", "i-3");
+
+            api.passHealthChecks("i-3");
+            assertThat(once.run().exit()).isZero();
+            assertThat(api.registered()).map(Member::id).containsExactlyInAnyOrder("i-1", "i-3");
         }
     }
 

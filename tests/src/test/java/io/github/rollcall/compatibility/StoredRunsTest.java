@@ -1,5 +1,6 @@
 package io.github.rollcall.compatibility;
 
+import io.github.rollcall.harness.ToolRun;
 import static io.github.rollcall.compatibility.OptionalFeatures.succeeded;
 import static io.github.rollcall.compatibility.StoredFeatureDataTest.assertContains;
 import static io.github.rollcall.compatibility.StoredFeatureDataTest.json;
@@ -69,6 +70,21 @@ class StoredRunsTest {
 
         upload(sample, Instant.now().minus(Duration.ofHours(1)));
         assertLostAndFailed(runsInS3());
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V8")
+    void aLockInS3KeepsAnotherRunFromStarting(Format format) throws IOException {
+        StoreSample sample = new StoreSample(format.sample().resolve("lock-store"));
+        sample.upload(features.s3, features.bucket);
+
+        ToolRun skipped = features.lockedJob().args("echo", "ran").run();
+
+        assertThat(skipped.out()).as("%s", skipped).isEmpty();
+        assertThat(skipped.exit()).isEqualTo(1);
+        String lock = sample.entries().getFirst().key();
+        features.s3.deleteObject(request -> request.bucket(features.bucket).key(lock));
+        assertThat(succeeded(features.lockedJob().args("echo", "ran").run())).isEqualTo("ran\n");
     }
 
     /** Uploads the sample with another time at which its heartbeats expire. */
