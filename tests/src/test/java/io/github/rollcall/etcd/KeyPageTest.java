@@ -25,8 +25,8 @@ class KeyPageTest {
     }
 
     private KeyPage<?> parse(byte[] response, int length) {
-        KeyPage.Collector collector =
-                (key, size, revision) -> keys.add(new String(key, 0, size, StandardCharsets.UTF_8) + "=" + revision);
+        KeyPage.Collector collector = (key, size, revision, lease) ->
+                keys.add(new String(key, 0, size, StandardCharsets.UTF_8) + "=" + revision);
         return new KeyPage.Reader<>(() -> collector).parse(new ByteArrayInputStream(response, 0, length));
     }
 

@@ -75,7 +75,7 @@ record KeyChecksum(EtcdState etcd, long sum, long term) {
         private long value;
 
         @Override
-        public void add(byte[] key, int length, long revision) {
+        public void add(byte[] key, int length, long revision, long lease) {
             value += hash(key, length, revision);
         }
     }

@@ -29,8 +29,9 @@ final class KeyPage<C extends KeyPage.Collector> {
          * Receives one key.
          *
          * @param key a buffer that starts with the key, and is valid only during the call
+         * @param lease the ID of the key's lease, or 0
          */
-        void add(byte[] key, int length, long revision);
+        void add(byte[] key, int length, long revision, long lease);
     }
 
     private final C keys;
@@ -103,10 +104,12 @@ final class KeyPage<C extends KeyPage.Collector> {
     private void parseKey(CodedInputStream in) throws IOException {
         int outerLimit = in.pushLimit(in.readRawVarint32());
         long revision = 0;
+        long lease = 0;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (WireFormat.getTagFieldNumber(tag)) {
                 case KeyValue.KEY_FIELD_NUMBER -> parseName(in);
                 case KeyValue.MOD_REVISION_FIELD_NUMBER -> revision = in.readInt64();
+                case KeyValue.LEASE_FIELD_NUMBER -> lease = in.readInt64();
                 default -> in.skipField(tag);
             }
         }
@@ -114,7 +117,7 @@ final class KeyPage<C extends KeyPage.Collector> {
             throw new IOException("the response ends inside a key");
         }
         in.popLimit(outerLimit);
-        keys.add(lastKey, lastKeyLength, revision);
+        keys.add(lastKey, lastKeyLength, revision, lease);
     }
 
     private void parseName(CodedInputStream in) throws IOException {

@@ -7,6 +7,7 @@ import java.util.AbstractSet;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -98,6 +99,20 @@ public final class KeyRevisions extends AbstractMap<String, Long> {
         return previous;
     }
 
+    /** Notes that a key of this map is attached to a lease. The note ends when the key is put again. */
+    public void noteLease(String folder, String name) {
+        Folder found = Objects.requireNonNull(folders.get(folder));
+        int index = found.indexOf(name);
+        found.revisions[index] = -found.revisionAt(index);
+    }
+
+    /** Returns true if {@link #noteLease} was called for the key. */
+    public boolean hasLease(String folder, String name) {
+        Folder found = folders.get(folder);
+        int index = found == null ? -1 : found.indexOf(name);
+        return found != null && index >= 0 && found.revisions[index] < 0;
+    }
+
     /** Returns this map's own string for the name of a key, or the argument if the map does not have the key. */
     String sharedName(String folder, String name) {
         Folder found = folders.get(folder);
@@ -109,7 +124,7 @@ public final class KeyRevisions extends AbstractMap<String, Long> {
     public void visitAll(Visitor visitor) {
         folders.forEach((path, folder) -> {
             for (int i = 0; i < folder.count; i++) {
-                visitor.visit(path, folder.names[i], folder.revisions[i]);
+                visitor.visit(path, folder.names[i], folder.revisionAt(i));
             }
         });
     }
@@ -137,19 +152,25 @@ public final class KeyRevisions extends AbstractMap<String, Long> {
         };
     }
 
-    private static String folderOf(String key) {
+    static String folderOf(String key) {
         return key.substring(0, key.lastIndexOf('/') + 1);
     }
 
-    private static String nameOf(String key) {
+    static String nameOf(String key) {
         return key.substring(key.lastIndexOf('/') + 1);
     }
 
     /** Holds the last segments of the keys in one folder, in sorted order, and their revisions. */
     private static final class Folder {
         private String[] names = new String[1];
+        /** The revision of a key with a lease is negated, so that the lease takes no memory. */
         private long[] revisions = new long[1];
+
         private int count;
+
+        long revisionAt(int index) {
+            return Math.abs(revisions[index]);
+        }
 
         int indexOf(String name) {
             return Arrays.binarySearch(names, 0, count, name);
@@ -158,14 +179,14 @@ public final class KeyRevisions extends AbstractMap<String, Long> {
         @Nullable
         Long get(String name) {
             int index = indexOf(name);
-            return index < 0 ? null : Long.valueOf(revisions[index]);
+            return index < 0 ? null : Long.valueOf(revisionAt(index));
         }
 
         @Nullable
         Long put(String name, long revision) {
             int index = indexOf(name);
             if (index >= 0) {
-                long previous = revisions[index];
+                long previous = revisionAt(index);
                 revisions[index] = revision;
                 return previous;
             }
@@ -188,7 +209,7 @@ public final class KeyRevisions extends AbstractMap<String, Long> {
             if (index < 0) {
                 return null;
             }
-            long previous = revisions[index];
+            long previous = revisionAt(index);
             count--;
             System.arraycopy(names, index + 1, names, index, count - index);
             System.arraycopy(revisions, index + 1, revisions, index, count - index);
@@ -198,7 +219,7 @@ public final class KeyRevisions extends AbstractMap<String, Long> {
 
         Iterator<Entry<String, Long>> entries(String path) {
             return IntStream.range(0, count)
-                    .mapToObj(index -> Map.entry(path.concat(names[index]), revisions[index]))
+                    .mapToObj(index -> Map.entry(path.concat(names[index]), revisionAt(index)))
                     .iterator();
         }
     }

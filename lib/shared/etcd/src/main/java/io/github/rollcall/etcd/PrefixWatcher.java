@@ -240,9 +240,9 @@ public final class PrefixWatcher {
                 request.setRevision(page.header().getRevision()).setLimit(Math.max(PAGE, page.total() / PAGES));
             }
             // The listener may store the names that it already knows, so they are not replaced with copies.
-            page.keys()
-                    .revisions
-                    .visitAll((folder, name, revision) -> keys.put(folder, known.sharedName(folder, name), revision));
+            KeyRevisions read = page.keys().revisions;
+            read.visitAll(
+                    (folder, name, revision) -> copy(read, keys, folder, known.sharedName(folder, name), revision));
             if (!page.hasMore()) {
                 return request.getRevision();
             }
@@ -254,8 +254,24 @@ public final class PrefixWatcher {
         private final KeyRevisions revisions = new KeyRevisions();
 
         @Override
-        public void add(byte[] key, int length, long revision) {
-            revisions.put(new String(key, 0, length, KEY_CHARSET), revision);
+        public void add(byte[] key, int length, long revision, long lease) {
+            put(revisions, new String(key, 0, length, KEY_CHARSET), revision, lease);
+        }
+    }
+
+    private static void put(KeyRevisions keys, String key, long revision, long lease) {
+        String folder = KeyRevisions.folderOf(key);
+        String name = KeyRevisions.nameOf(key);
+        keys.put(folder, name, revision);
+        if (lease != 0) {
+            keys.noteLease(folder, name);
+        }
+    }
+
+    private static void copy(KeyRevisions from, KeyRevisions to, String folder, String name, long revision) {
+        to.put(folder, name, revision);
+        if (from.hasLease(folder, name)) {
+            to.noteLease(folder, name);
         }
     }
 
@@ -263,7 +279,7 @@ public final class PrefixWatcher {
         KeyRevisions changes = new KeyRevisions();
         current.visitAll((folder, name, revision) -> {
             if (!Long.valueOf(revision).equals(known.get(folder.concat(name)))) {
-                changes.put(folder, name, revision);
+                copy(current, changes, folder, name, revision);
             }
         });
         known.keySet().stream().filter(key -> !current.containsKey(key)).forEach(key -> changes.put(key, DELETED));
@@ -370,19 +386,19 @@ public final class PrefixWatcher {
             return false;
         }
         lastContact = Instant.now();
-        Map<String, Long> changes = new TreeMap<>();
+        KeyRevisions changes = new KeyRevisions();
         // The revision in the header is ahead of the events while a watch catches up.
         long last = reported;
         for (WatchEvent event : response.getEvents()) {
             KeyValue kv = event.getKeyValue();
             if (kv.getModRevision() > reported) {
                 long revision = event.getEventType() == EventType.DELETE ? DELETED : kv.getModRevision();
-                changes.put(kv.getKey().toString(KEY_CHARSET), revision);
+                put(changes, kv.getKey().toString(KEY_CHARSET), revision, kv.getLease());
                 last = Math.max(last, kv.getModRevision());
             }
         }
         if (!changes.isEmpty()) {
-            changed.accept(Collections.unmodifiableMap(changes));
+            changed.accept(new ReportedKeys(changes));
             changes.forEach(this::remember);
         }
         state = new EtcdState(state.cluster(), Math.max(state.revision(), last), state.at());

@@ -29,6 +29,11 @@ public final class ReportedKeys extends AbstractMap<String, Long> {
         });
     }
 
+    /** Returns true if a watcher has reported the key with a lease. etcd does not report the lease of a deleted key. */
+    public static boolean hasLease(Map<String, Long> revisions, String folder, String name) {
+        return revisions instanceof ReportedKeys reported && reported.keys.hasLease(folder, name);
+    }
+
     @Override
     public boolean containsKey(Object key) {
         return keys.containsKey(key);
