@@ -86,7 +86,9 @@ final class OptionalFeatures implements AutoCloseable {
 
     /** Starts a run of {@link #lockedJob} that continues. */
     void startLockedRun() {
-        ToolRun run = lockedJob().args("sh", "-c", "echo started >&2; exec sleep 1200").start();
+        ToolRun run = lockedJob()
+                .args("sh", "-c", "echo started >&2; exec sleep 1200")
+                .start();
         cleanUp.push(fleet.stopperOf(run));
         run.awaitSaid("started", 1);
     }

@@ -1,6 +1,5 @@
 package io.github.rollcall.compatibility;
 
-import io.github.rollcall.etcd.EtcdConnection;
 import static io.github.rollcall.compatibility.OptionalFeatures.succeeded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +8,7 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.MetadataServer;
@@ -130,7 +130,10 @@ class ReleaseRecorder {
         try (StrictAws aws = StrictAws.inRealTime().withoutLimits();
                 EtcdServer server = EtcdServer.start();
                 EtcdConnection etcd = server.connect()) {
-            aws.targetGroup("api").healthyAfter(Duration.ZERO).with("i-1", "i-2").failHealthChecks("i-3");
+            aws.targetGroup("api")
+                    .healthyAfter(Duration.ZERO)
+                    .with("i-1", "i-2")
+                    .failHealthChecks("i-3");
             ToolRunner once =
                     lbmanager.aws(aws.url()).args("--once", "--switch-timeout=1s", "--endpoints=" + server.url());
             server.put(folder + "i-2", "");

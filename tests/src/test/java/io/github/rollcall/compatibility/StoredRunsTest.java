@@ -1,6 +1,5 @@
 package io.github.rollcall.compatibility;
 
-import io.github.rollcall.harness.ToolRun;
 import static io.github.rollcall.compatibility.OptionalFeatures.succeeded;
 import static io.github.rollcall.compatibility.StoredFeatureDataTest.assertContains;
 import static io.github.rollcall.compatibility.StoredFeatureDataTest.json;
@@ -10,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.harness.ToolRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -121,23 +121,28 @@ class ExistingMembersTest {
     }
 
     @Test
-    void aLoadBalancerThatThePreviousReleaseManagesHasNoExistingMembers() {
+    void aLoadBalancerWhoseRecordHasNoListHasNoExistingMembers() {
         server.put(MULTIPLE + "i-3", "");
-        assertThat(on(PreviousRelease.tool("LbManager"), "--once").run().exit()).isZero();
-        api.with("i-4");
+        server.put("/rollcall/lbmanager/lbManager/managed/alb/us-east-1/api", "{\"owned\":[]}");
 
         assertThat(afterOnce()).containsExactly("i-3");
     }
 
     @Test
-    void thePreviousReleaseIgnoresTheRecord() {
-        server.put(MULTIPLE + "i-3", "");
+    void thePreviousReleaseContinuesAReplacement() {
+        server.put(MULTIPLE + "i-2", "");
         afterOnce();
+        api.failHealthChecks("i-3");
+        etcd.transaction().delete(MULTIPLE + "i-2").put(MULTIPLE + "i-3", "").commit();
+        assertThat(lbmanager("--once", "--switch-timeout=1s").run().exit()).isEqualTo(75);
+        compact();
 
-        ToolRun plan = on(PreviousRelease.tool("LbManager"), "plan").run();
+        ToolRun run = on(PreviousRelease.tool("LbManager"), "--once", "--switch-timeout=1s")
+                .run();
 
-        assertThat(plan.out()).contains("deregister i-1:8080 i-2:8080");
-        assertThat(plan.err()).isEmpty();
+        assertThat(run.exit()).as("%s", run).isEqualTo(75);
+        assertThat(run.err()).doesNotContain("unknown key");
+        assertThat(members()).containsExactly("i-1", "i-2", "i-3");
     }
 
     @Test
@@ -175,11 +180,8 @@ class ExistingMembersTest {
         assertThat(web.registered()).map(Member::id).containsExactly("i-3");
     }
 
-    private void replaceByAnUnhealthyMember(long lease) {
-        etcd.transaction()
-                .put(MULTIPLE + "i-1", "", lease)
-                .put(MULTIPLE + "i-2", "", lease)
-                .commit();
+    private void replaceByAnUnhealthyMember() {
+        etcd.transaction().put(MULTIPLE + "i-1", "").put(MULTIPLE + "i-2", "").commit();
         afterOnce();
         api.failHealthChecks("i-3");
         etcd.transaction()
@@ -196,7 +198,7 @@ class ExistingMembersTest {
 
     @Test
     void replacedMembersStayAfterTheTimeoutAndARestart() {
-        replaceByAnUnhealthyMember(0);
+        replaceByAnUnhealthyMember();
 
         for (int i = 0; i < 2; i++) {
             ToolRun run = lbmanager("--once", "--switch-timeout=1s").run();
@@ -212,7 +214,7 @@ class ExistingMembersTest {
 
     @Test
     void membersStayIfTheirSuccessorsWereReplacedBeforeLbmanagerSawThem() {
-        replaceByAnUnhealthyMember(0);
+        replaceByAnUnhealthyMember();
         api.failHealthChecks("i-4");
         etcd.transaction().delete(MULTIPLE + "i-3").put(MULTIPLE + "i-4", "").commit();
 
@@ -224,7 +226,7 @@ class ExistingMembersTest {
 
     @Test
     void membersStayIfMoreKeysWereWrittenBeforeLbmanagerSawTheReplacement() {
-        replaceByAnUnhealthyMember(0);
+        replaceByAnUnhealthyMember();
         api.failHealthChecks("i-4");
         server.put(MULTIPLE + "i-3", "");
         server.put(MULTIPLE + "i-4", "");
@@ -237,22 +239,60 @@ class ExistingMembersTest {
 
     @Test
     void announcedMembersLeaveImmediately() {
-        replaceByAnUnhealthyMember(Lease.grant(etcd, Duration.ofHours(1)).id());
+        long lease = Lease.grant(etcd, Duration.ofHours(1)).id();
+        api.with("i-4").failHealthChecks("i-3");
+        server.put(MULTIPLE + "i-4", "");
+        etcd.transaction().put(MULTIPLE + "i-1", "", lease).commit();
+        try (ToolRun daemon = lbmanager().start()) {
+            daemon.awaitSaid("lbmanager: ready", 1);
+            etcd.transaction().put(MULTIPLE + "i-2", "", lease).commit();
+            server.put(MULTIPLE + "i-3", "");
+            daemon.awaitSaid("changed registered=i-3", 1);
 
-        assertThat(afterOnce()).containsExactly("i-3");
+            List.of("i-1", "i-2", "i-4").forEach(id -> delete(MULTIPLE + id));
+
+            daemon.awaitSaid("keeping the replaced members", 1);
+            await().until(() -> members().equals(List.of("i-3", "i-4")));
+        }
     }
 
     @Test
-    void withoutARecordOrAHistoryTheMembersLeave() {
-        replaceByAnUnhealthyMember(0);
+    void replacedMembersStayAfterACompaction() {
+        replaceByAnUnhealthyMember();
         compact();
 
-        assertThat(afterOnce()).containsExactly("i-3");
+        assertThat(lbmanager("--once", "--switch-timeout=1s").run().exit()).isEqualTo(75);
+        assertThat(members()).containsExactly("i-1", "i-2", "i-3");
+    }
+
+    @Test
+    void thePlanShowsWaitingMembersAsWaiting() {
+        replaceByAnUnhealthyMember();
+        String waiting = "wait i-1:8080 i-2:8080: deregistered when a new member is in service";
+        assertThat(lbmanager("plan").run().out()).contains("register i-3", waiting);
+        assertThat(lbmanager("plan", "--switch-timeout=0").run().out()).contains("deregister i-1:8080 i-2:8080");
+        assertThat(lbmanager("--once", "--switch-timeout=1s").run().exit()).isEqualTo(75);
+
+        ToolRun plan = lbmanager("plan").run();
+
+        assertThat(plan.out()).isEqualTo("alb/us-east-1/api: " + waiting + "\n");
+        assertThat(plan.exit()).isEqualTo(2);
+        assertThat(lbmanager("plan", "--json").run().out().replaceAll("\\s", ""))
+                .contains("\"deregister\":[],\"waiting\":[\"i-1:8080\",\"i-2:8080\"]");
+        api.passHealthChecks("i-3");
+        assertThat(lbmanager("plan").run().out()).isEqualTo("alb/us-east-1/api: deregister i-1:8080 i-2:8080\n");
+    }
+
+    @Test
+    void thePlanShowsASwitchOverAsWaiting() {
+        server.put(SINGLE + "i-3", "");
+
+        assertThat(lbmanager("plan").run().out()).contains("register i-3", "wait i-1:8080 i-2:8080");
     }
 
     @Test
     void deletingTheLastKeyEndsTheWait() {
-        replaceByAnUnhealthyMember(0);
+        replaceByAnUnhealthyMember();
         assertThat(lbmanager("--once", "--switch-timeout=1s").run().exit()).isEqualTo(75);
 
         delete(MULTIPLE + "i-3");

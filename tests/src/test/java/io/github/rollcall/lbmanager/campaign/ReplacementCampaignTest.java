@@ -15,6 +15,7 @@ import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.loadbalancer.Member;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -42,16 +43,27 @@ class ReplacementCampaignTest {
     }
 
     @Test
+    void aScriptThatPutsAndDeletesKeysInAnyOrderKeepsTheCapacity() {
+        Long seed = Long.getLong("rollcall.seed");
+        (seed == null ? LongStream.range(0, Tier.size(12, 200)) : LongStream.of(seed))
+                .forEach(one -> run(one, Policy.KEEP_EXISTING, WAIT, Fleet::runScripts));
+    }
+
+    @Test
     void theCampaignFindsTheLossesOfTheOtherSettings() {
         assertThatThrownBy(() -> run(0, Policy.SYNC, WAIT)).hasMessageContaining("registered by hand");
         assertThatThrownBy(() -> run(0, Policy.KEEP_EXISTING, null)).hasMessageContaining("no release is in service");
     }
 
     private static void run(long seed, Policy policy, Duration switchTimeout) {
+        run(seed, policy, switchTimeout, Fleet::run);
+    }
+
+    private static void run(long seed, Policy policy, Duration switchTimeout, Consumer<Fleet> scene) {
         InProcess.Recording discardedLog = new InProcess.Recording();
         try (discardedLog;
                 Simulation time = new Simulation(seed)) {
-            new Fleet(time, new ChangeRules(policy, 0, "100%", switchTimeout, false)).run();
+            scene.accept(new Fleet(time, new ChangeRules(policy, 0, "100%", switchTimeout, false)));
         } catch (AssertionError e) {
             throw new AssertionError("-Drollcall.seed=" + seed + ": " + e.getMessage(), e);
         }
@@ -69,6 +81,7 @@ class ReplacementCampaignTest {
         private List<String> release = List.of();
         private int instances;
         private boolean mustServe;
+        private int capacity;
 
         Fleet(Simulation time, ChangeRules rules) {
             this.time = time;
@@ -95,6 +108,12 @@ class ReplacementCampaignTest {
                             .noneMatch(one -> !one.id().equals(BY_HAND) && api.state(one) == Balancer.State.HEALTHY)) {
                 violations.add("no release is in service at " + time.elapsed());
             }
+            long serving = api.registered().stream()
+                    .filter(one -> !one.id().equals(BY_HAND) && api.state(one) == Balancer.State.HEALTHY)
+                    .count();
+            if (serving < capacity) {
+                violations.add("only " + serving + " members are in service at " + time.elapsed());
+            }
         }
 
         void run() {
@@ -114,6 +133,46 @@ class ReplacementCampaignTest {
                     default -> {}
                 }
             }
+        }
+
+        void runScripts() {
+            time.sleep(Duration.ofSeconds(30));
+            for (int round = 0; round < 6; round++) {
+                List<String> next =
+                        Stream.generate(() -> "i-" + ++instances).limit(5).toList();
+                boolean isBroken = round > 0 && random.nextInt(3) == 0;
+                if (isBroken) {
+                    next.forEach(api::failHealthChecks);
+                }
+                replaceKeyByKey(next);
+                if (isBroken) {
+                    time.sleep(Duration.ofMinutes(3));
+                    next.forEach(api::recover);
+                }
+                settle();
+                capacity = next.size();
+            }
+        }
+
+        /** The script never has fewer keys than the release has members. Every such order of its commands is possible. */
+        private void replaceKeyByKey(List<String> next) {
+            List<String> puts = new ArrayList<>(next);
+            List<String> deletions = new ArrayList<>(release);
+            Collections.shuffle(puts, random);
+            Collections.shuffle(deletions, random);
+            int disturbances = 2;
+            while (!puts.isEmpty() || !deletions.isEmpty()) {
+                if (puts.size() < deletions.size() && (puts.isEmpty() || random.nextBoolean())) {
+                    etcd.delete(FOLDER + deletions.removeLast());
+                } else {
+                    etcd.put(FOLDER + puts.removeLast());
+                }
+                time.sleep(Duration.ofMillis(random.nextInt(random.nextBoolean() ? 50 : 5_000)));
+                if (random.nextInt(4) == 0 && disturbances-- > 0) {
+                    disturb();
+                }
+            }
+            release = next;
         }
 
         private List<String> newRelease() {

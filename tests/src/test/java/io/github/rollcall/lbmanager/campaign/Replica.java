@@ -3,7 +3,9 @@ package io.github.rollcall.lbmanager.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.KeyRevisions;
+import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.etcd.WatchGap;
+import io.github.rollcall.etcd.internal.ReportedKeys;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.lbmanager.ChangeRules;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -61,6 +64,7 @@ final class Replica implements ReconcileQueue.Scheduler {
     private int eventsSeen;
     private long clockReadings;
     private boolean leads;
+    private boolean hasRead;
     private WatchGap gap = WatchGap.NONE;
     private Duration leaseEnd = Duration.ZERO;
     private Duration reachableAt = Duration.ZERO;
@@ -172,14 +176,26 @@ final class Replica implements ReconcileQueue.Scheduler {
     private void watch() {
         if (hasCome(watchesAt) && eventsSeen < etcd.history.size()) {
             KeyRevisions changes = new KeyRevisions();
-            etcd.history
-                    .subList(eventsSeen, etcd.history.size())
-                    .forEach(event -> changes.put(SimulatedEtcd.PATH + "/" + event.key(), event.revision()));
+            for (SimulatedEtcd.Event event : etcd.history.subList(eventsSeen, etcd.history.size())) {
+                String key = SimulatedEtcd.PATH + "/" + event.key();
+                int name = key.lastIndexOf('/') + 1;
+                changes.put(key, event.revision());
+                if (etcd.hasLeases) {
+                    changes.noteLease(key.substring(0, name), key.substring(name));
+                }
+            }
+            if (!hasRead) {
+                // The first read has only the keys that exist.
+                Set.copyOf(changes.keySet()).stream()
+                        .filter(key -> changes.get(key) == PrefixWatcher.DELETED)
+                        .forEach(changes::remove);
+            }
             eventsSeen = etcd.history.size();
-            loop.keysChanged(vanished.apply(changes, gap));
+            loop.keysChanged(vanished.apply(new ReportedKeys(changes), gap));
         }
         if (hasCome(watchesAt)) {
             gap = WatchGap.NONE;
+            hasRead = true;
         }
     }
 
@@ -291,11 +307,6 @@ final class Replica implements ReconcileQueue.Scheduler {
             return request(() -> etcd.below(prefix).entrySet().stream()
                     .collect(Collectors.toMap(
                             Map.Entry::getKey, entry -> entry.getValue().revision())));
-        }
-
-        @Override
-        public Map<String, Long> readPermanentKeysAt(String prefix, long revision) {
-            return request(() -> etcd.hasLeases ? Map.of() : etcd.below(prefix, (int) revision));
         }
 
         @Override

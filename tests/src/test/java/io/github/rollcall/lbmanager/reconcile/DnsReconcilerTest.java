@@ -125,7 +125,7 @@ class DnsReconcilerTest {
                 new ChangeHistory(),
                 () -> elapsed.toNanos());
         for (int i = 0; i < 20; i++) {
-            Optional<Duration> delay = reconciler.reconcile(state);
+            Optional<Duration> delay = reconciler.reconcile(state).untilNextStep();
             if (!delay.equals(Optional.of(Duration.ZERO))) {
                 return delay;
             }

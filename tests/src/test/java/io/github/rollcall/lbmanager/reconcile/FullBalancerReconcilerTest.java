@@ -87,7 +87,8 @@ class FullBalancerReconcilerTest {
                 new ChangeHistory(),
                 () -> elapsed.toNanos());
         for (int step = 0; step < 500; step++) {
-            Optional<Duration> next = reconciler.reconcile(state).map(elapsed::plus);
+            Optional<Duration> next =
+                    reconciler.reconcile(state).untilNextStep().map(elapsed::plus);
             if (next.isEmpty() || next.get().compareTo(end) > 0) {
                 elapsed = end;
                 return String.join(

@@ -176,7 +176,7 @@ class LoadBalancerReconcilerTest {
     /** Runs steps as the loop does, until one is not due immediately, and returns the delay until that step. */
     private Optional<Duration> reconcile() {
         for (int i = 0; i < 20; i++) {
-            Optional<Duration> again = reconciler().reconcile(state);
+            Optional<Duration> again = reconciler().reconcile(state).untilNextStep();
             if (again.isEmpty() || !again.get().isZero()) {
                 return again;
             }

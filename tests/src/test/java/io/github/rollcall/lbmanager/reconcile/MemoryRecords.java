@@ -60,12 +60,6 @@ final class MemoryRecords implements ManagerRecords {
         return found;
     }
 
-    /** These keys all have a lease. {@code ExistingMembersTest} has keys without one. */
-    @Override
-    public Map<String, Long> readPermanentKeysAt(String prefix, long revision) {
-        return Map.of();
-    }
-
     @Override
     public void deleteUnchanged(Collection<DesiredMembers.Key> stale) {
         stale.forEach(key -> keys.remove(key.text(), key.revision()));

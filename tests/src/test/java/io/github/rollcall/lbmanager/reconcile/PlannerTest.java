@@ -42,7 +42,7 @@ class PlannerTest {
         acceptsReset = accepts;
 
         assertThat(next(Optional.empty(), "i-1 i-2", keys(MemberClass.MULTIPLE, "i-1")))
-                .isEqualTo(new Step.Save(record(existing, "")));
+                .isEqualTo(new Step.Save(record(existing, ""), new Step.Replan()));
     }
 
     @ParameterizedTest
@@ -58,7 +58,7 @@ class PlannerTest {
         assertThat(next(Optional.of(record("i-2", "")), "i-1 i-2 i-3", keys(memberClass, "i-1")))
                 .isInstanceOfSatisfying(
                         Step.Deregister.class,
-                        step -> assertThat(step.plan().deregister()).isEqualTo(members(deregistered)));
+                        step -> assertThat(step.members()).isEqualTo(members(deregistered)));
     }
 
     @ParameterizedTest
@@ -66,7 +66,7 @@ class PlannerTest {
     void aMemberThatGetsAKeyIsNoLongerExistingOrRetiring(
             String existing, String retiring, String stillExisting, String stillRetiring) {
         assertThat(next(Optional.of(record(existing, retiring)), "i-1 i-2", keys(MemberClass.MULTIPLE, "i-1")))
-                .isEqualTo(new Step.Save(record(stillExisting, stillRetiring)));
+                .isEqualTo(new Step.Save(record(stillExisting, stillRetiring), new Step.Replan()));
     }
 
     @Test
@@ -75,13 +75,14 @@ class PlannerTest {
                 key(MemberClass.SINGLE, new Member("i-1", null), 1),
                 key(MemberClass.MULTIPLE, new Member("i-2", null), 2)));
 
-        assertThat(next(Optional.empty(), "i-1 i-2 i-3", keys)).isEqualTo(new Step.Save(record("i-3", "")));
+        assertThat(next(Optional.empty(), "i-1 i-2 i-3", keys))
+                .isEqualTo(new Step.Save(record("i-3", ""), new Step.Replan()));
     }
 
     @ParameterizedTest
     @CsvSource(textBlock = """
             # type,  --switch-timeout, keys, step
-            ELB,     PT10M,            i-1,  Replace
+            ELB,     PT10M,            i-1,  ReadHealth
             ELB,     ,                 i-1,  Deregister
             ELB,     PT10M,            '',   Deregister
             ROUTE53, PT10M,            i-1,  Deregister
@@ -100,12 +101,22 @@ class PlannerTest {
                 new LoadBalancerState(new LoadBalancerId(kind, "us-east-1", "web"), InstantSource.system());
         state.takenOver(record);
         Observation.Members actual = new Observation.Members(members(registered), null, Set.of());
+        state.readFinished(state.readStarted(), actual);
         return new Planner(new ChangeRules(policy, 0, "100%", switchTimeout, acceptsReset), Optional.empty())
-                .next(new Planner.Input(state.snapshot(), actual, keys, hold, 0));
+                .next(new Situation(
+                        state.snapshot(),
+                        keys,
+                        Set.of(),
+                        Set.of(),
+                        hold,
+                        new Health.Unread(),
+                        Optional.empty(),
+                        0,
+                        state.now()));
     }
 
     private static ManagedRecord record(String existing, String retiring) {
-        return new ManagedRecord(Set.of(), members(existing), members(retiring));
+        return new ManagedRecord(Set.of(), members(existing), members(retiring), NewMembers.NONE);
     }
 
     private static DesiredMembers keys(MemberClass memberClass, String ids) {

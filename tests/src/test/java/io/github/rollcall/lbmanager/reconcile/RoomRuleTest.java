@@ -3,13 +3,12 @@ package io.github.rollcall.lbmanager.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.lbmanager.reconcile.RoomRule.Decision;
-import io.github.rollcall.lbmanager.reconcile.RoomRule.Health;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,7 +32,7 @@ class RoomRuleTest {
         RoomWait wait = awaited.equals("health") ? new RoomWait.ForHealth(BEGIN) : new RoomWait.ForNewMember(BEGIN);
         Health health = read.equals("denied")
                 ? new Health.Failed(new RollcallException(ExitCode.REFUSED, "denied"))
-                : new Health.Reported(List.of(new MemberHealth(OLD, MemberHealth.State.IN_SERVICE, "healthy", "")));
+                : new Health.Reported(Map.of(OLD, MemberHealth.State.IN_SERVICE));
 
         Decision decision = RoomRule.decide(
                 Set.of(OLD),

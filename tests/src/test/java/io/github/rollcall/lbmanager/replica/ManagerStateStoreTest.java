@@ -8,7 +8,9 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
+import io.github.rollcall.lbmanager.reconcile.NewMembers;
 import io.github.rollcall.loadbalancer.Member;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,8 +47,11 @@ class ManagerStateStoreTest {
         ManagerStateStore store = store("/records");
         Set<Member> owned = Set.of(new Member("i-1", null), new Member("i-2", null));
 
-        ManagedRecord record =
-                new ManagedRecord(owned, Set.of(new Member("i-7", null)), Set.of(new Member("i-8", null)));
+        ManagedRecord record = new ManagedRecord(
+                owned,
+                Set.of(new Member("i-7", null)),
+                Set.of(new Member("i-8", null)),
+                NewMembers.NONE.with(owned, Instant.ofEpochMilli(1_234)));
         store.save(WEB, record);
         assertThat(store.isManaged(WEB)).isTrue();
         assertThat(store.managed()).isEqualTo(Map.of(WEB, record));

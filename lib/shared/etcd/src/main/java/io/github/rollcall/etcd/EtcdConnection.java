@@ -14,7 +14,6 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Threads;
 import io.github.rollcall.tool.internal.Timeline;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import java.net.PasswordAuthentication;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -98,20 +97,6 @@ public final class EtcdConnection implements AutoCloseable {
     /** What is at the keys that begin with {@code prefix}, which is not empty; sorted by them. */
     public List<EtcdEntry> all(String prefix) {
         return read(prefix, GetOption.builder().isPrefix(true).build());
-    }
-
-    /** Returns the keys that began with {@code prefix} at a revision above 0, or nothing if etcd does not have that revision. */
-    public Optional<List<EtcdEntry>> allAt(String prefix, long revision) {
-        try {
-            return Optional.of(read(
-                    prefix,
-                    GetOption.builder().isPrefix(true).withRevision(revision).build()));
-        } catch (RollcallException e) {
-            if (Status.fromThrowable(e).getCode() == Status.Code.OUT_OF_RANGE) {
-                return Optional.empty();
-            }
-            throw e;
-        }
     }
 
     /** What is at the keys from one to another, both included. */

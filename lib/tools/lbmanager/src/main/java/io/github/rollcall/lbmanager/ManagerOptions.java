@@ -170,17 +170,22 @@ public final class ManagerOptions {
             dnsTtl = Optional.of(ttl);
         }
 
-        /** Returns the planner for these options, without a switch-over. */
+        @Option(
+                names = "--switch-timeout",
+                paramLabel = "DURATION",
+                defaultValue = "10m",
+                description =
+                        "Keep replaced members until a new member is in service, and report a longer wait than this."
+                                + " 0 removes them immediately (default: ${DEFAULT-VALUE}).")
+        private Duration switchTimeout = Duration.ofMinutes(10);
+
+        /** Returns the planner for these options. */
         Planner planner() {
             return new Planner(rules(), dnsTtl);
         }
 
-        /** Without a switch-over. */
+        /** Returns the rules that these options set. */
         public ChangeRules rules() {
-            return rules(null);
-        }
-
-        private ChangeRules rules(Duration switchTimeout) {
             check(
                     policy.matches("keep-existing|sync|upsert-only|owned"),
                     "--policy: expected keep-existing, sync, upsert-only or owned");
@@ -189,7 +194,11 @@ public final class ManagerOptions {
             check(maxRemovals.matches("\\d{1,6}|(\\d\\d?|100)%"), form);
             String name = policy.toUpperCase(Locale.ROOT).replace('-', '_');
             return new ChangeRules(
-                    ChangeRules.Policy.valueOf(name), minMembers, maxRemovals, switchTimeout, acceptReset);
+                    ChangeRules.Policy.valueOf(name),
+                    minMembers,
+                    maxRemovals,
+                    switchTimeout.isZero() ? null : switchTimeout,
+                    acceptReset);
         }
     }
 
@@ -264,15 +273,6 @@ public final class ManagerOptions {
         @Option(names = "--ha", description = "Elect a leader among all replicas. Only the leader makes changes.")
         private boolean ha;
 
-        @Option(
-                names = "--switch-timeout",
-                paramLabel = "DURATION",
-                defaultValue = "10m",
-                description =
-                        "Keep replaced members until a new member is in service, and report a longer wait than this."
-                                + " 0 removes them immediately (default: ${DEFAULT-VALUE}).")
-        private Duration switchTimeout = Duration.ofMinutes(10);
-
         /** Where to note etcd's revision: the folder that systemd gives a service; or null. */
         Path stateFolder() {
             return StateFolders.file(environment(), EtcdRestoreGuard.FILE)
@@ -281,7 +281,7 @@ public final class ManagerOptions {
         }
 
         Planner planner() {
-            return new Planner(rules(), changes.dnsTtl);
+            return changes.planner();
         }
 
         Duration dnsTtl() {
@@ -300,7 +300,7 @@ public final class ManagerOptions {
 
         /** Which changes may be made, and how. */
         public ChangeRules rules() {
-            return changes.rules(switchTimeout.isZero() ? null : switchTimeout);
+            return changes.rules();
         }
     }
 }

@@ -31,6 +31,7 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -168,6 +169,7 @@ public final class Survey {
                                     id,
                                     Optional.empty(),
                                     Set.of(),
+                                    Set.of(),
                                     Optional.empty(),
                                     observation.problem().map(Throwable::getMessage))));
         });
@@ -186,16 +188,42 @@ public final class Survey {
                 : Set.of();
         Optional<Duration> ttl = planner.ttlToSet(actual, keys);
         raise(plan.isEmpty() && ttl.isEmpty() ? ExitCode.OK : SOMETHING);
+        Set<Member> waiting = planner.waiting(
+                LoadBalancerSnapshot.of(id, actual, record),
+                keys,
+                plan,
+                () -> healthForPlan(id, actual),
+                Instant.now());
         ChangePlan possible = new ChangePlan(
-                Sets.difference(plan.register(), overflow), plan.deregister(), plan.heldBack(), plan.holdReason());
+                Sets.difference(plan.register(), overflow),
+                Sets.difference(plan.deregister(), waiting),
+                plan.heldBack(),
+                plan.holdReason());
         Optional<RollcallException> problem =
                 overflow.isEmpty() ? Optional.empty() : Optional.of(Capacity.recordSetIsFull());
         out.accept(new PlanReport(
-                id, Optional.of(possible), record.kept(actual, keys, rules), ttl, problem.map(Throwable::getMessage)));
+                id,
+                Optional.of(possible),
+                waiting,
+                record.kept(actual, keys, rules),
+                ttl,
+                problem.map(Throwable::getMessage)));
         problem.ifPresent(full -> {
             Log.of(id.toString()).error(full.getMessage(), "members", MemberNames.of(overflow));
             raise(full.exit());
         });
+    }
+
+    /** Returns nothing if AWS denies the read, because no member waits then. Any other failure is a problem of the plan. */
+    private Collection<MemberHealth> healthForPlan(LoadBalancerId id, Observation.Members actual) {
+        try {
+            return HealthOnDemand.read(apis.of(id), id, actual).values();
+        } catch (RollcallException e) {
+            if (e.exit() != ExitCode.REFUSED) {
+                reportUnreadHealth(id, e);
+            }
+            return List.of();
+        }
     }
 
     /**
@@ -227,10 +255,14 @@ public final class Survey {
         try {
             return HealthOnDemand.read(apis.of(id), id, actual);
         } catch (RollcallException e) {
-            raise(e.exit());
-            Log.of(id.toString()).error("cannot read the health of the members: " + e.getMessage());
+            reportUnreadHealth(id, e);
             return Map.of();
         }
+    }
+
+    private void reportUnreadHealth(LoadBalancerId id, RollcallException failure) {
+        raise(failure.exit());
+        Log.of(id.toString()).error("cannot read the health of the members: " + failure.getMessage());
     }
 
     private <T> void inParallel(Collection<T> items, Consumer<T> task) {

@@ -4,11 +4,11 @@
  * <p>Safety rules, with their classes and tests:
  *
  * <ul>
- *   <li>Which step lbmanager takes next, and which removals it holds back: {@code Planner}, {@code ChangeRules}. Tested by
+ *   <li>Which step lbmanager takes next, and which removals it holds back: {@code Planner}, {@code RemovalPlanner}, {@code ChangeRules}. Tested by
  *       {@code ChangePlanTest}, {@code LoadBalancerReconcilerTest}, {@code DnsReconcilerTest}.
  *   <li>The members from before the first key stay: {@code ManagedRecord}. Tested by {@code ExistingMembersTest}.
- *   <li>Replaced members stay until a successor is in service: {@code SuccessorRule}. Tested by {@code SuccessorRuleTest},
- *       {@code ReplacementCampaignTest}.
+ *   <li>Replaced members stay until a successor is in service: {@code SuccessorRule}, {@code NewMembers}. Tested by
+ *       {@code SuccessorRuleTest}, {@code ReplacedMembersTest}, {@code ReplacementCampaignTest}.
  *   <li>Which members leave a full load balancer, and when: {@code RoomRule}. Tested by {@code FullBalancerReconcilerTest}.
  *   <li>A read that may lag does not prove that a member is absent: {@code ReadLag}. Tested by
  *       {@code LoadBalancerReconcilerTest}.

@@ -38,7 +38,18 @@ public sealed interface Propagation {
 
     /** Returns true if there is nothing left to wait for. */
     default boolean isOver() {
-        return this instanceof Complete || this instanceof Presumed;
+        return switch (this) {
+            case Complete _, Presumed _ -> true;
+            case Unidentified _, Pending _, Unobservable _ -> false;
+        };
+    }
+
+    /** Returns true if the wait ends after {@link #USUAL_TIME}, because the status cannot be requested. */
+    default boolean isFixedWait() {
+        return switch (this) {
+            case Unidentified _, Unobservable _ -> true;
+            case Pending _, Complete _, Presumed _ -> false;
+        };
     }
 
     /**
@@ -47,26 +58,28 @@ public sealed interface Propagation {
      * @throws RollcallException if etcd or Route 53 cannot be read
      */
     default Propagation next(Supplier<Optional<String>> changeId, Predicate<String> isInSync, long now, Log log) {
-        if (this instanceof Unidentified unidentified) {
-            return changeId.get()
-                    .map(id -> new Pending(unidentified.since(), id).next(changeId, isInSync, now, log))
-                    .orElseGet(() -> presumeIfOld(unidentified.since(), now));
-        }
-        if (this instanceof Pending pending) {
-            try {
-                return isInSync.test(pending.changeId()) ? new Complete() : this;
-            } catch (RollcallException e) {
-                if (!AwsErrors.isDenied(e)) {
-                    throw e;
+        return switch (this) {
+            case Unidentified(long since) ->
+                changeId.get()
+                        .map(id -> new Pending(since, id).next(changeId, isInSync, now, log))
+                        .orElseGet(() -> presumeIfOld(since, now));
+            case Pending(long since, String id) -> {
+                try {
+                    yield isInSync.test(id) ? new Complete() : this;
+                } catch (RollcallException e) {
+                    if (!AwsErrors.isDenied(e)) {
+                        throw e;
+                    }
+                    log.warn(
+                            "the IAM policy does not allow route53:GetChange; waiting a fixed time instead",
+                            "for",
+                            USUAL_TIME);
+                    yield new Unobservable(since).next(changeId, isInSync, now, log);
                 }
-                log.warn(
-                        "the IAM policy does not allow route53:GetChange; waiting a fixed time instead",
-                        "for",
-                        USUAL_TIME);
-                return new Unobservable(pending.since()).next(changeId, isInSync, now, log);
             }
-        }
-        return this instanceof Unobservable blind ? presumeIfOld(blind.since(), now) : this;
+            case Unobservable(long since) -> presumeIfOld(since, now);
+            case Complete _, Presumed _ -> this;
+        };
     }
 
     private Propagation presumeIfOld(long since, long now) {

@@ -26,6 +26,7 @@ public final class KeyIndex {
     private final String prefix;
     private final Map<LoadBalancerId, BalancerKeys> balancers = new HashMap<>();
     private final MalformedKeys malformed = new MalformedKeys();
+    private final DeletedKeys deletions = new DeletedKeys();
 
     /** Keys can spell a domain name in several ways. These are the prefixes that have been seen and differ from the ID. */
     private final Map<LoadBalancerId, Set<String>> otherPrefixes = new HashMap<>();
@@ -52,7 +53,7 @@ public final class KeyIndex {
             String text = etcdKey.substring(prefix.length());
             try {
                 LoadBalancerId id = validator.balancerOf(text);
-                update(id, text, name, revision);
+                update(id, text, name, revision, ReportedKeys.hasLease(revisions, folder, name));
                 touched.add(id);
             } catch (IllegalArgumentException e) {
                 if (revision == PrefixWatcher.DELETED) {
@@ -75,9 +76,18 @@ public final class KeyIndex {
         }
     }
 
-    private void update(LoadBalancerId id, String text, String name, long revision) {
+    private void update(LoadBalancerId id, String text, String name, long revision, boolean hasLease) {
         BalancerKeys keys = balancers.computeIfAbsent(id, absent -> new BalancerKeys());
-        keys.update(text.substring(0, text.length() - name.length()), name, revision);
+        String folder = text.substring(0, text.length() - name.length());
+        if (revision == PrefixWatcher.DELETED) {
+            deletions.add(id, MemberKey.parse(text).member(), keys.revisions.hasLease(folder, name));
+        } else if (deletions.hasAny(id)) {
+            deletions.remove(id, MemberKey.parse(text).member());
+        }
+        keys.update(folder, name, revision);
+        if (hasLease) {
+            keys.revisions.noteLease(folder, name);
+        }
         if (id.kind() == LoadBalancerId.Kind.ROUTE53 && !text.startsWith(id + "/")) {
             int classStart = text.lastIndexOf('/', text.lastIndexOf('/') - 1) + 1;
             otherPrefixes.computeIfAbsent(id, absent -> new HashSet<>()).add(text.substring(0, classStart));
@@ -91,6 +101,19 @@ public final class KeyIndex {
     public synchronized DesiredMembers members(LoadBalancerId balancer) {
         BalancerKeys keys = balancers.get(balancer);
         return keys == null ? NO_KEYS : keys.members();
+    }
+
+    /** The keys of a load balancer, and its deleted keys, at one moment. */
+    public record Reading(DesiredMembers desired, DeletedKeys.Seen deleted) {}
+
+    /** Returns the desired members of a load balancer, together with the members whose keys were deleted. */
+    public synchronized Reading read(LoadBalancerId balancer) {
+        return new Reading(members(balancer), deletions.of(balancer));
+    }
+
+    /** Returns the deleted keys that have been reported. */
+    public DeletedKeys deletions() {
+        return deletions;
     }
 
     /** Returns the prefixes of a load balancer's keys, relative to the configuration path. */

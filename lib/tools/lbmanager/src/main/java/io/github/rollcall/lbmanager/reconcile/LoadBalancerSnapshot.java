@@ -12,6 +12,8 @@ import org.jspecify.annotations.NullMarked;
  * The state of one load balancer at one moment. The planner, the status page and the metrics read only this immutable view.
  *
  * @param record etcd's record, which is empty if the load balancer is not managed
+ * @param isRecordInDoubt etcd has not confirmed a change of the record, so its own record may differ
+ * @param isHealthDue the members have been read since the last read of the new members' health
  * @param plan the last plan for removals, which names the members that a guard holds back
  * @param roomWait what the old members of a full load balancer wait for
  * @param failure the failure of the last reconciliation
@@ -27,6 +29,8 @@ public record LoadBalancerSnapshot(
         Reliability reliability,
         Management management,
         ManagedRecord record,
+        boolean isRecordInDoubt,
+        boolean isHealthDue,
         ChangePlan plan,
         Refusals refusals,
         Optional<SwitchOver> switchOver,
@@ -68,6 +72,8 @@ public record LoadBalancerSnapshot(
                 Reliability.RELIABLE,
                 Management.UNMANAGED,
                 record,
+                false,
+                false,
                 NO_PLAN,
                 Refusals.NONE,
                 Optional.empty(),
@@ -82,6 +88,27 @@ public record LoadBalancerSnapshot(
     /** Returns the state of a load balancer about which only an observation is known. */
     public static LoadBalancerSnapshot of(LoadBalancerId id, Observation observation) {
         return of(id, observation, ManagedRecord.EMPTY);
+    }
+
+    /** Returns the state after the record has been written. */
+    LoadBalancerSnapshot with(ManagedRecord saved) {
+        return new LoadBalancerSnapshot(
+                id,
+                observation,
+                reliability,
+                isManaged() ? management : Management.MANAGED,
+                saved,
+                false,
+                isHealthDue,
+                plan,
+                refusals,
+                switchOver,
+                roomWait,
+                failure,
+                lastSuccess,
+                retryAt,
+                changes,
+                failures);
     }
 
     public boolean isManaged() {

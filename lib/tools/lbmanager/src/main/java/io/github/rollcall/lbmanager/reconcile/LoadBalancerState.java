@@ -4,15 +4,17 @@ import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -57,13 +59,11 @@ public final class LoadBalancerState {
     /** A change has been sent, and AWS has not confirmed it. */
     private boolean isChanging;
 
-    /** The revision of the newest key when the load balancer last settled, or 0. */
-    private long settledRevision;
+    /** The members have been read while some were new, and their health has not been requested since. */
+    private boolean isHealthDue;
 
-    /** The revision of the first new key that a step has seen since then. */
-    private OptionalLong firstUnsettledRevision = OptionalLong.empty();
-
-    private SuccessorRule.Successors successors = SuccessorRule.Successors.UNKNOWN;
+    /** When the deregistration of each member was sent. Entries are removed once AWS must show them. */
+    private final Map<Member, Instant> deregistrations = new HashMap<>();
 
     public LoadBalancerState(LoadBalancerId id, InstantSource clock) {
         this.id = id;
@@ -74,6 +74,10 @@ public final class LoadBalancerState {
 
     public LoadBalancerId id() {
         return id;
+    }
+
+    Instant now() {
+        return clock.instant();
     }
 
     public Log log() {
@@ -87,6 +91,8 @@ public final class LoadBalancerState {
                 lag.reliability(),
                 ownership.management(),
                 ownership.record(),
+                ownership.isInDoubt(),
+                isHealthDue,
                 plan,
                 refusals,
                 switchOver,
@@ -100,7 +106,7 @@ public final class LoadBalancerState {
 
     /** Returns true unless the last reconciliation left nothing to do and AWS has shown no difference since. */
     public synchronized boolean needsReconciliation() {
-        return progress != Progress.IN_SYNC;
+        return progress != Progress.IN_SYNC || isHealthDue;
     }
 
     /** Returns true if the keys or the observation have changed since the last step began. */
@@ -127,6 +133,8 @@ public final class LoadBalancerState {
             return;
         }
         observedAt = ticket.number();
+        isHealthDue = !ownership.record().newMembers().members().isEmpty();
+        forgetVisibleDeregistrations();
         if (result instanceof Observation.Members) {
             lag = result.equals(observation)
                     ? lag.afterSameRead(ticket.startedAt())
@@ -146,6 +154,23 @@ public final class LoadBalancerState {
         Instant now = clock.instant();
         lag = lag.awaited(now);
         return lag.remaining(now);
+    }
+
+    synchronized void healthRequested() {
+        isHealthDue = false;
+    }
+
+    /** Returns the members that a lagging read may still show as they were before their deregistration. */
+    synchronized Set<Member> recentlyDeregistered() {
+        forgetVisibleDeregistrations();
+        return Set.copyOf(deregistrations.keySet());
+    }
+
+    private void forgetVisibleDeregistrations() {
+        Instant now = clock.instant();
+        deregistrations
+                .values()
+                .removeIf(sent -> Duration.between(sent, now).abs().compareTo(TrafficRule.VISIBLE_WITHIN) >= 0);
     }
 
     synchronized void readFailed() {
@@ -200,9 +225,6 @@ public final class LoadBalancerState {
     synchronized void keysRead(DesiredMembers desired) {
         if (!desired.members().isEmpty()) {
             ownership = ownership.withKeys();
-            if (firstUnsettledRevision.isEmpty() && desired.revision() > settledRevision) {
-                firstUnsettledRevision = OptionalLong.of(desired.revision());
-            }
         }
     }
 
@@ -219,17 +241,10 @@ public final class LoadBalancerState {
 
     // --- changes
 
-    /** Members are about to be registered. They count as new until the load balancer has settled. */
-    synchronized void registrationStarted() {
-        successors = SuccessorRule.Successors.NEW;
-    }
-
-    synchronized OptionalLong firstUnsettledRevision() {
-        return firstUnsettledRevision;
-    }
-
-    synchronized SuccessorRule.Successors successors() {
-        return ownership.record().retiring().isEmpty() ? successors : SuccessorRule.Successors.NEW;
+    /** AWS may have applied a request to deregister these members. */
+    synchronized void deregistrationSent(Set<Member> members) {
+        Instant now = clock.instant();
+        members.forEach(member -> deregistrations.put(member, now));
     }
 
     synchronized void changeStarted() {
@@ -295,9 +310,6 @@ public final class LoadBalancerState {
 
     /** No more changes are possible for now. Refused and held-back members may remain. */
     public synchronized void settled(DesiredMembers desired) {
-        successors = SuccessorRule.Successors.UNKNOWN;
-        settledRevision = desired.revision();
-        firstUnsettledRevision = OptionalLong.empty();
         switchOver = Optional.empty();
         roomWait = new RoomWait.None();
         outage.recovered();

@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param owned the members that lbmanager registered itself. They are tracked only with {@code --policy owned}.
  * @param existing the members that were registered before the first key, and have not had a key since
- * @param retiring the members whose keys were replaced, and that wait until a successor is in service
+ * @param retiring the members without a key that have waited for a new member, and have not left yet
+ * @param newMembers the members that have not been seen in service since their registration
  */
 @NullMarked
-public record ManagedRecord(Set<Member> owned, Set<Member> existing, Set<Member> retiring) {
-    public static final ManagedRecord EMPTY = new ManagedRecord(Set.of(), Set.of(), Set.of());
+public record ManagedRecord(Set<Member> owned, Set<Member> existing, Set<Member> retiring, NewMembers newMembers) {
+    public static final ManagedRecord EMPTY = new ManagedRecord(Set.of(), Set.of(), Set.of(), NewMembers.NONE);
 
     /** Copies the sets. */
     public ManagedRecord {
@@ -39,7 +40,7 @@ public record ManagedRecord(Set<Member> owned, Set<Member> existing, Set<Member>
     public static ManagedRecord first(
             Observation.Members actual, DesiredMembers keys, ChangeRules rules, @Nullable String hold) {
         return rules.policy() == ChangeRules.Policy.KEEP_EXISTING && hold == null && !rules.acceptReset()
-                ? new ManagedRecord(Set.of(), actual.members(), Set.of()).without(keyed(actual, keys))
+                ? new ManagedRecord(Set.of(), actual.members(), Set.of(), NewMembers.NONE).without(keyed(actual, keys))
                 : EMPTY;
     }
 
@@ -61,7 +62,17 @@ public record ManagedRecord(Set<Member> owned, Set<Member> existing, Set<Member>
             DesiredMembers keys,
             ChangeRules rules,
             @Nullable String hold) {
-        return ChangePlan.of(Sets.union(wanted, kept(actual, keys, rules)), actual.members(), owned, rules, hold);
+        Set<Member> staying = Sets.union(wanted, kept(actual, keys, rules));
+        Set<Member> admitted = Sets.difference(retiring, staying);
+        if (admitted.isEmpty()) {
+            return ChangePlan.of(staying, actual.members(), owned, rules, hold);
+        }
+        // --max-removals judges each change once. Otherwise the waiting members of many small changes would add up.
+        ChangePlan latest = ChangePlan.of(staying, Sets.difference(actual.members(), admitted), owned, rules, hold);
+        ChangeRules unlimited =
+                new ChangeRules(rules.policy(), rules.minMembers(), "100%", rules.switchTimeout(), rules.acceptReset());
+        return ChangePlan.of(
+                staying, actual.members(), owned, unlimited, latest.holdReason() == null ? hold : latest.holdReason());
     }
 
     /** Forgets the existing and retiring members that have a key. */
@@ -74,20 +85,35 @@ public record ManagedRecord(Set<Member> owned, Set<Member> existing, Set<Member>
         return new ManagedRecord(
                 policy == ChangeRules.Policy.OWNED ? Sets.intersection(owned, registered) : owned,
                 Sets.intersection(existing, registered),
-                Sets.intersection(retiring, registered));
+                Sets.intersection(retiring, registered),
+                newMembers);
     }
 
     /** Forgets the existing and retiring members among these. */
-    ManagedRecord without(Set<Member> members) {
-        return new ManagedRecord(owned, Sets.difference(existing, members), Sets.difference(retiring, members));
+    private ManagedRecord without(Set<Member> members) {
+        return withoutExisting(members).withRetiring(Sets.difference(retiring, members));
+    }
+
+    /** Forgets the existing members among these. */
+    ManagedRecord withoutExisting(Set<Member> members) {
+        return new ManagedRecord(owned, Sets.difference(existing, members), retiring, newMembers);
+    }
+
+    /** Forgets members that lbmanager has deregistered. */
+    ManagedRecord afterRemoval(Set<Member> removed, ChangeRules.Policy policy) {
+        return without(removed).withOwned(policy == ChangeRules.Policy.OWNED ? Sets.difference(owned, removed) : owned);
+    }
+
+    public ManagedRecord withNewMembers(NewMembers members) {
+        return new ManagedRecord(owned, existing, retiring, members);
     }
 
     public ManagedRecord withOwned(Set<Member> members) {
-        return new ManagedRecord(members, existing, retiring);
+        return new ManagedRecord(members, existing, retiring, newMembers);
     }
 
     ManagedRecord withRetiring(Set<Member> members) {
-        return new ManagedRecord(owned, existing, members);
+        return new ManagedRecord(owned, existing, members, newMembers);
     }
 
     private static Set<Member> keyed(Observation.Members actual, DesiredMembers keys) {

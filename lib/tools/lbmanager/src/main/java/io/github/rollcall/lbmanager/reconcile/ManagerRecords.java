@@ -24,9 +24,6 @@ public interface ManagerRecords {
     /** Reads the revisions of the keys that begin with a prefix. The prefix and the keys are relative to the configuration path. */
     Map<String, Long> readKeys(String prefix);
 
-    /** Reads the keys without a lease as {@link #readKeys} does, but at an earlier revision. There are none if etcd has compacted it. */
-    Map<String, Long> readPermanentKeysAt(String prefix, long revision);
-
     /** Deletes those of the keys that have not been written again. */
     void deleteUnchanged(Collection<DesiredMembers.Key> keys);
 

@@ -56,14 +56,16 @@ public sealed interface Observation {
 
     /** Returns the reason why the members are not known. It is empty if they are known or have not been read. */
     default Optional<RollcallException> problem() {
-        if (this instanceof Missing missing) {
-            return Optional.of(RollcallException.withRemedy(
-                    ExitCode.CONFIG,
-                    missing.id() + " does not exist in AWS",
-                    "check the region and the name or zone ID in its keys",
-                    null));
-        }
-        return this instanceof Failed failed ? Optional.of(failed.cause()) : Optional.empty();
+        return switch (this) {
+            case Missing(LoadBalancerId id) ->
+                Optional.of(RollcallException.withRemedy(
+                        ExitCode.CONFIG,
+                        id + " does not exist in AWS",
+                        "check the region and the name or zone ID in its keys",
+                        null));
+            case Failed(RollcallException cause) -> Optional.of(cause);
+            case Unread _, Members _ -> Optional.empty();
+        };
     }
 
     /** Returns the members if they are known. */

@@ -3,34 +3,26 @@ package io.github.rollcall.lbmanager.reconcile;
 import com.google.common.collect.Sets;
 import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.ChangeRules;
-import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
+import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot.Management;
+import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot.Reliability;
+import io.github.rollcall.lbmanager.reconcile.Step.Ending;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.MemberClass;
+import io.github.rollcall.loadbalancer.MemberHealth;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Chooses the next step for a load balancer. The choice is a pure function of its arguments. */
 @NullMarked
 public final class Planner {
-    /**
-     * Everything that a step depends on.
-     *
-     * @param hold the reason why removals are suspended in all load balancers, or null
-     * @param now the time, as {@link System#nanoTime()}
-     */
-    record Input(
-            LoadBalancerSnapshot state,
-            Observation.Members actual,
-            DesiredMembers desired,
-            @Nullable String hold,
-            long now) {}
-
     private final ChangeRules rules;
     private final Optional<Duration> requiredTtl;
+    private final RemovalPlanner removals;
 
     /**
      * Creates a planner.
@@ -40,42 +32,158 @@ public final class Planner {
     public Planner(ChangeRules rules, Optional<Duration> requiredTtl) {
         this.rules = rules;
         this.requiredTtl = requiredTtl;
+        removals = new RemovalPlanner(rules);
     }
 
     public ChangeRules rules() {
         return rules;
     }
 
-    /** Returns the first step that applies. Registrations come before removals. */
-    public Step next(Input input) {
-        LoadBalancerSnapshot state = input.state();
-        Set<Member> actual = input.actual().members();
-        if (!state.isManaged()) {
-            return new Step.Save(ManagedRecord.first(input.actual(), input.desired(), rules, input.hold()));
+    /** Returns the first step that applies. The record comes first, and registrations come before removals. */
+    Step next(Situation situation) {
+        LoadBalancerSnapshot state = situation.state();
+        if (!state.isManaged() && !situation.hasKeys()) {
+            return state.isRecordInDoubt() ? new Step.Release("no keys") : new Step.Ignore();
         }
-        ManagedRecord current = state.record().withoutKeyed(input.actual(), input.desired());
-        if (state.reliability() == LoadBalancerSnapshot.Reliability.RELIABLE) {
-            current = current.withoutAbsent(actual, rules.policy());
-        }
-        if (!current.equals(state.record())) {
-            return new Step.Save(current);
-        }
-        if (ttlToSet(input.actual(), input.desired()).isPresent()) {
-            return new Step.UpdateTtl();
-        }
-        Set<Member> wanted = input.actual().complete(input.desired().members());
-        Set<Member> missing = Set.copyOf(Sets.difference(wanted, actual));
-        if (state.refusals().areDue(missing, input.desired().revision(), input.now())) {
-            return state.id().kind() == LoadBalancerId.Kind.ROUTE53
-                    ? new Step.UpdateRecords(recordSetUpdate(input, missing))
-                    : new Step.Register(missing);
-        }
-        return removal(input, wanted);
+        return switch (state.observation()) {
+            // A takeover has discarded the observation.
+            case Observation.Unread _ -> new Step.Replan();
+            case Observation.Missing _ when !situation.hasKeys() -> new Step.Release("it no longer exists");
+            case Observation.Missing _, Observation.Failed _ ->
+                new Step.Fail(state.observation().problem().orElseThrow());
+            case Observation.Members _ -> updateRecord(situation);
+        };
     }
 
-    /** Returns true if the record names members that are not registered. */
-    boolean recordsAbsentMembers(LoadBalancerSnapshot state, Observation.Members actual) {
-        return !state.record().withoutAbsent(actual.members(), rules.policy()).equals(state.record());
+    private Step updateRecord(Situation situation) {
+        LoadBalancerSnapshot state = situation.state();
+        if (!state.isManaged()) {
+            ManagedRecord first = ManagedRecord.first(situation.actual(), situation.desired(), rules, situation.hold());
+            return new Step.Save(
+                    first.withoutExisting(situation.actual().complete(situation.deleted())), new Step.Replan());
+        }
+        ManagedRecord current = currentRecord(situation);
+        // A member that is registered without a record would never be removed after a change of the leader.
+        boolean mustRewrite = state.isRecordInDoubt() && situation.hasKeys();
+        if (!mustRewrite && current.equals(state.record())) {
+            return changeMembers(situation);
+        }
+        // Planning again would repeat the read of the health.
+        boolean hasRead = !(situation.health() instanceof Health.Unread);
+        return new Step.Save(current, hasRead ? changeMembers(situation.with(current)) : new Step.Replan());
+    }
+
+    private ManagedRecord currentRecord(Situation situation) {
+        Observation.Members actual = situation.actual();
+        ManagedRecord current = situation
+                .record()
+                .withoutKeyed(actual, situation.desired())
+                .withoutExisting(actual.complete(situation.deleted()));
+        if (situation.state().reliability() == Reliability.RELIABLE) {
+            current = current.withoutAbsent(actual.members(), rules.policy());
+        }
+        if (!removals.waitsForNewMembers(situation)) {
+            return current.withNewMembers(NewMembers.NONE);
+        }
+        Set<Member> wanted = situation.wanted();
+        return current.withNewMembers(current.newMembers()
+                .among(wanted, actual, situation.now())
+                .after(situation.health(), wanted, situation.now()));
+    }
+
+    private Step changeMembers(Situation situation) {
+        Optional<Duration> ttl = ttlToSet(situation.actual(), situation.desired());
+        if (ttl.isPresent()) {
+            return new Step.UpdateTtl(ttl.get());
+        }
+        Refusals refusals = situation.state().refusals();
+        Set<Member> wanted = situation.wanted();
+        Set<Member> missing =
+                Set.copyOf(Sets.difference(wanted, situation.actual().members()));
+        if (refusals.areDue(missing, situation.desired().revision(), situation.nanoTime())) {
+            return registration(situation, missing);
+        }
+        String hold = situation.hold();
+        if (hold == null && refusals.leaveTooFew(wanted.size(), situation.nanoTime())) {
+            hold = "AWS refuses new members, and too few would be left";
+        }
+        ChangePlan plan =
+                situation.plan(Sets.difference(wanted, refusals.reasons().keySet()), rules, hold);
+        if (!plan.deregister().isEmpty()) {
+            return removals.next(situation, plan);
+        }
+        if (situation.state().isHealthDue() && situation.health() instanceof Health.Unread) {
+            return new Step.ReadHealth(Step.Purpose.NEW_MEMBERS);
+        }
+        return new Step.Settle(plan, ending(situation, plan));
+    }
+
+    /** The record precedes the registration. Otherwise a crash could leave a member that is neither owned nor new. */
+    private Step registration(Situation situation, Set<Member> missing) {
+        Set<Member> added = missing;
+        Step change = new Step.Register(missing);
+        if (situation.isDomainName()) {
+            RecordSetUpdate update = recordSetUpdate(situation, missing);
+            added = update.add();
+            change = new Step.UpdateRecords(update);
+        }
+        ManagedRecord record = situation.record();
+        if (rules.policy() == ChangeRules.Policy.OWNED) {
+            record = record.withOwned(Sets.union(record.owned(), added));
+        }
+        if (removals.waitsForNewMembers(situation)) {
+            record = record.withNewMembers(record.newMembers().with(added, situation.now()));
+        }
+        return record.equals(situation.record()) ? change : new Step.Save(record, change);
+    }
+
+    /** Adds first if everything fits. Otherwise it removes in the same change whatever the guards allow. */
+    private RecordSetUpdate recordSetUpdate(Situation situation, Set<Member> missing) {
+        Set<Member> actual = situation.actual().members();
+        Set<Member> wanted = situation.desired().members();
+        RecordSetUpdate addOnly = RecordSetUpdate.fitting(missing, actual, Set.of());
+        if (addOnly.overflow().isEmpty()) {
+            return addOnly;
+        }
+        Set<Member> removable = situation.plan(wanted, rules, situation.hold()).deregister();
+        Set<Member> overflow =
+                RecordSetUpdate.fitting(missing, actual, removable).overflow();
+        // The guards must count only the addresses that will really be added.
+        Set<Member> remove = situation
+                .plan(Sets.difference(wanted, overflow), rules, situation.hold())
+                .deregister();
+        if (removals.switchesOver(situation)) {
+            boolean isIpv6 = RecordSetUpdate.isIpv6(missing.iterator().next());
+            remove = RoomRule.unhealthyFirst(
+                    Sets.filter(remove, member -> RecordSetUpdate.isIpv6(member) == isIpv6), Set.of(), 1);
+        }
+        return RecordSetUpdate.fitting(missing, actual, remove);
+    }
+
+    private Ending ending(Situation situation, ChangePlan plan) {
+        LoadBalancerSnapshot state = situation.state();
+        Set<Member> registered = situation.actual().members();
+        if (!state.refusals().reasons().isEmpty()) {
+            return new Ending.RetryRefused(
+                    Duration.ofNanos(Math.max(1, state.refusals().retryAt() - situation.nanoTime())));
+        }
+        if (!situation.hasKeys() && state.management() != Management.CONFIRMED_WITHOUT_KEYS) {
+            return new Ending.ConfirmWithoutKeys();
+        }
+        boolean releases = !situation.hasKeys() && plan.heldBack().isEmpty();
+        if (state.reliability() != Reliability.RELIABLE
+                && (releases
+                        || !state.record()
+                                .withoutAbsent(registered, rules.policy())
+                                .equals(state.record()))) {
+            return new Ending.AwaitReliableRead();
+        }
+        if (releases) {
+            return new Ending.Released(registered.isEmpty() ? "empty" : "no keys");
+        }
+        return plan.heldBack().isEmpty() && situation.hold() == null
+                ? new Ending.DeleteSuperseded()
+                : new Ending.Held();
     }
 
     /** Returns the TTL that a domain name with keys must be given, if it has another one. */
@@ -84,60 +192,32 @@ public final class Planner {
                 ttl -> !desired.members().isEmpty() && !Set.of(ttl).containsAll(actual.ttls()));
     }
 
-    /** Adds first if everything fits. Otherwise it removes in the same change whatever the guards allow. */
-    RecordSetUpdate recordSetUpdate(Input input, Set<Member> missing) {
-        Set<Member> actual = input.actual().members();
-        Set<Member> wanted = input.desired().members();
-        RecordSetUpdate addOnly = RecordSetUpdate.fitting(missing, actual, Set.of());
-        if (addOnly.overflow().isEmpty()) {
-            return addOnly;
+    /**
+     * Returns the members of a plan that would wait for a new member, if a daemon started now.
+     *
+     * @param health reads the health of the members, or returns nothing if it cannot. It is called only if members can wait.
+     */
+    public Set<Member> waiting(
+            LoadBalancerSnapshot state,
+            DesiredMembers keys,
+            ChangePlan plan,
+            Supplier<Collection<MemberHealth>> health,
+            Instant now) {
+        Situation situation =
+                new Situation(state, keys, Set.of(), Set.of(), null, new Health.Unread(), Optional.empty(), 0, now);
+        if (plan.deregister().isEmpty() || !situation.hasKeys() || !removals.waitsForNewMembers(situation)) {
+            return Set.of();
         }
-        Set<Member> removable = plan(input, wanted, input.hold()).deregister();
-        Set<Member> overflow =
-                RecordSetUpdate.fitting(missing, actual, removable).overflow();
-        // The guards must count only the addresses that will really be added.
-        Set<Member> remove =
-                plan(input, Sets.difference(wanted, overflow), input.hold()).deregister();
-        if (waitsForSuccessor(input)) {
-            boolean isIpv6 = RecordSetUpdate.isIpv6(missing.iterator().next());
-            remove = RoomRule.unhealthyFirst(
-                    Sets.filter(remove, member -> RecordSetUpdate.isIpv6(member) == isIpv6), Set.of(), 1);
+        Collection<MemberHealth> response = health.get();
+        if (response.isEmpty()) {
+            return Set.of();
         }
-        return RecordSetUpdate.fitting(missing, actual, remove);
-    }
-
-    private Step removal(Input input, Set<Member> wanted) {
-        Refusals refusals = input.state().refusals();
-        String hold = input.hold();
-        if (hold == null && refusals.leaveTooFew(wanted.size(), input.now())) {
-            hold = "AWS refuses new members, and too few would be left";
-        }
-        ChangePlan plan = plan(input, Sets.difference(wanted, refusals.reasons().keySet()), hold);
-        if (plan.deregister().isEmpty()) {
-            return new Step.Settle(plan);
-        }
-        if (!waitsForSuccessor(input)) {
-            boolean isMakingRoom = input.state().roomWait().hasBegun() && !wanted.isEmpty();
-            if (refusals.lackRoom() || isMakingRoom) {
-                return new Step.MakeRoom(plan.deregister());
-            }
-            // Route 53 has no health checks, and an added address is served no later than a removal takes effect.
-            boolean mayWait = rules.switchTimeout() != null
-                    && !wanted.isEmpty()
-                    && input.state().id().kind() != LoadBalancerId.Kind.ROUTE53;
-            return mayWait ? new Step.Replace(plan) : new Step.Deregister(plan);
-        }
-        // The successor needs only one free place. The other members, at least one, serve until it is in service.
-        return refusals.lackRoom() && plan.deregister().size() > 1
-                ? new Step.FreeOnePlace(plan.deregister())
-                : new Step.Switch(wanted.iterator().next(), plan);
-    }
-
-    private ChangePlan plan(Input input, Set<Member> wanted, @Nullable String hold) {
-        return input.state().record().plan(wanted, input.actual(), input.desired(), rules, hold);
-    }
-
-    private boolean waitsForSuccessor(Input input) {
-        return input.desired().memberClass() == MemberClass.SINGLE && rules.switchTimeout() != null;
+        Health.Reported reported = Health.Reported.of(response, plan.register());
+        situation = situation.with(reported);
+        ManagedRecord record = currentRecord(situation);
+        return removals.staying(
+                situation.with(record.withNewMembers(record.newMembers().with(plan.register(), now))),
+                plan.deregister(),
+                reported);
     }
 }

@@ -3,6 +3,7 @@ package io.github.rollcall.lbmanager.reconcile;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.RequestBudget;
+import io.github.rollcall.lbmanager.keys.DeletedKeys;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.process.ChangeHistory;
@@ -45,6 +46,12 @@ public final class ReconcileLoop {
     /** The backoff for failures that an operator has to correct. Every resync retries them too. */
     private static final RetryPolicies REJECTED = new RetryPolicies(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
+    /** A standby remembers a deleted key at least this long, in case the leader fails before it has used it. */
+    private static final Duration STANDBY_MEMORY = Duration.ofHours(1);
+
+    /** How many deletions had been reported at a time. */
+    private record Deletions(long count, Instant at) {}
+
     private final KeyIndex desired;
     private final LoadBalancerReconciler reconciler;
     private final Function<LoadBalancerId, LoadBalancerApi> apis;
@@ -62,6 +69,7 @@ public final class ReconcileLoop {
     private volatile Mode mode = Mode.PAUSED;
     private volatile Instant activeSince = Instant.EPOCH;
     private volatile Instant lastRead = Instant.EPOCH;
+    private Deletions oldDeletions = new Deletions(0, Instant.EPOCH);
 
     /** Draws the random delay after a number of consecutive failures. */
     public interface Backoff {
@@ -162,6 +170,10 @@ public final class ReconcileLoop {
     public synchronized void keysChanged(Collection<LoadBalancerId> ids) {
         for (LoadBalancerId id : ids) {
             state(id).keysChanged();
+            if (!isActive() && !desired.hasKeys(id)) {
+                // The leader releases the load balancer, and its next first key may find these members as existing.
+                forgetDeletedKeys(id, desired.deletions().count());
+            }
             LoadBalancerSnapshot state = state(id).snapshot();
             // While AWS throttles or is unreachable, a key does not shorten the backoff. A late switch-over is not such
             // a failure.
@@ -187,6 +199,26 @@ public final class ReconcileLoop {
     public synchronized void forgetReleased() {
         states.keySet().stream().filter(reconciliations::isIdle).forEach(this::forgetIfReleased);
         readOutages.keySet().retainAll(lanes());
+        forgetUnusedDeletions();
+    }
+
+    /** A step forgets the deleted keys that it has used. No step runs in a released load balancer, or on a standby. */
+    private void forgetUnusedDeletions() {
+        DeletedKeys deletions = desired.deletions();
+        for (LoadBalancerId id : deletions.balancers()) {
+            LoadBalancerState state = states.get(id);
+            if (state == null || isReleased(state)) {
+                forgetDeletedKeys(id, deletions.count());
+            }
+        }
+        if (!isActive() && clock.instant().isAfter(oldDeletions.at().plus(STANDBY_MEMORY))) {
+            deletions.balancers().forEach(id -> forgetDeletedKeys(id, oldDeletions.count()));
+            oldDeletions = new Deletions(deletions.count(), clock.instant());
+        }
+    }
+
+    private void forgetDeletedKeys(LoadBalancerId id, long upTo) {
+        desired.deletions().forget(id, upTo, _ -> true);
     }
 
     // --- views
@@ -260,7 +292,7 @@ public final class ReconcileLoop {
             return Optional.empty();
         }
         try {
-            Optional<Duration> delay = reconciler.reconcile(state);
+            Optional<Duration> delay = reconciler.reconcile(state).untilNextStep();
             // A key that arrived during the retry of a failure has not been queued.
             return state.isOutdated() ? Optional.of(Duration.ZERO) : delay;
         } catch (RollcallException e) {

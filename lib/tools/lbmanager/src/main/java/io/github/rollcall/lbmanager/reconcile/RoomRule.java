@@ -8,9 +8,7 @@ import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -30,23 +28,6 @@ final class RoomRule {
 
     /** A wait without a result of the health checks is a failure after this time. A working NLB can need over 5 minutes. */
     static final Duration FAILS_AFTER = Duration.ofMinutes(10);
-
-    /** The result of the request for the members' health. */
-    sealed interface Health {
-        record Reported(List<MemberHealth> members) implements Health {}
-
-        record Failed(RollcallException failure) implements Health {}
-
-        /** Returns the members that are known to be in service. */
-        default Set<Member> inService() {
-            return this instanceof Reported reported
-                    ? reported.members().stream()
-                            .filter(one -> one.state() == MemberHealth.State.IN_SERVICE)
-                            .map(MemberHealth::member)
-                            .collect(Collectors.toSet())
-                    : Set.of();
-        }
-    }
 
     /**
      * What happens now.
@@ -73,11 +54,13 @@ final class RoomRule {
         // A wait for the health has succeeded as soon as AWS reports it, however long that took.
         boolean isFulfilled = wait instanceof RoomWait.ForHealth && health instanceof Health.Reported;
         boolean isTimedOut = !isFulfilled && wait.elapsed(now).compareTo(LONGEST_WAIT) >= 0;
-        if (health instanceof Health.Failed failed && waitsForHealth(failed.failure(), wait, isTimedOut)) {
+        boolean waits = switch (health) {
+            case Health.Unread _ -> throw new IllegalArgumentException("the health has not been read");
+            case Health.Failed(RollcallException failure) -> waitsForHealth(failure, wait, isTimedOut);
+            case Health.Reported reported -> isTimedOut && isStalled(old, reported);
+        };
+        if (waits) {
             return Decision.keepAll(wait.hasBegun() ? wait : new RoomWait.ForHealth(now));
-        }
-        if (isTimedOut && health instanceof Health.Reported reported && isStalled(old, reported)) {
-            return Decision.keepAll(wait);
         }
         Set<Member> inService = health.inService();
         Set<Member> leaving = leaving(old, registered, inService, wait, isTimedOut);
@@ -122,8 +105,8 @@ final class RoomRule {
         Set<Member> inService = health.inService();
         return !inService.isEmpty()
                 && old.containsAll(inService)
-                && health.members().stream()
-                        .anyMatch(one -> one.state() == MemberHealth.State.INITIAL && !old.contains(one.member()));
+                && health.states().entrySet().stream()
+                        .anyMatch(one -> one.getValue() == MemberHealth.State.INITIAL && !old.contains(one.getKey()));
     }
 
     /** Chooses this many members. Members with the same health are chosen by name. */

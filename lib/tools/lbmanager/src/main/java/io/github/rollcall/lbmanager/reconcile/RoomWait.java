@@ -20,9 +20,10 @@ public sealed interface RoomWait {
     }
 
     default Duration elapsed(long now) {
-        if (this instanceof ForHealth wait) {
-            return Duration.ofNanos(now - wait.since());
-        }
-        return this instanceof ForNewMember wait ? Duration.ofNanos(now - wait.since()) : Duration.ZERO;
+        return switch (this) {
+            case None _ -> Duration.ZERO;
+            case ForHealth(long since) -> Duration.ofNanos(now - since);
+            case ForNewMember(long since) -> Duration.ofNanos(now - since);
+        };
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Compares each load balancer with its keys, plans the next step and applies it. {@code Planner} and {@code RoomRule}
- * are the rules, and {@code ReconcileLoop} schedules the work.
+ * Compares each load balancer with its keys, plans the next step and applies it. {@code Planner},
+ * {@code RemovalPlanner}, {@code SuccessorRule} and {@code RoomRule} are the rules, and {@code ReconcileLoop} schedules the work.
  */
 package io.github.rollcall.lbmanager.reconcile;

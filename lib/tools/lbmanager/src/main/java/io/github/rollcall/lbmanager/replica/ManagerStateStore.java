@@ -2,6 +2,7 @@ package io.github.rollcall.lbmanager.replica;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
+import com.google.gson.annotations.SerializedName;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.EtcdTransaction;
@@ -9,8 +10,10 @@ import io.github.rollcall.etcd.LeaderElection;
 import io.github.rollcall.etcd.Lease;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
+import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.lbmanager.reconcile.ManagerRecords;
+import io.github.rollcall.lbmanager.reconcile.NewMembers;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.MemberKey;
@@ -19,15 +22,16 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * What {@code lbmanager} has to know after a restart, and keeps in etcd beside its configuration:
@@ -35,7 +39,8 @@ import java.util.stream.Stream;
  * <pre>
  * /rollcall/lbmanager/lbManager/managed/elb/us-east-1/web   had a key once, and has not been emptied since; the value
  *                                                           names the members that lbmanager itself added, with
- *                                                           --policy owned only: {"owned":["i-1"]}
+ *                                                           --policy owned only, and the new members:
+ *                                                           {"owned":["i-1"],"new":{"i-1":1772452800000}}
  * /rollcall/lbmanager/lbManager/existing/elb/us-east-1/web  the members from before the first key: {"members":["i-1"]}
  * /rollcall/lbmanager/lbManager/retiring/elb/us-east-1/web  the members that wait for a successor, in the same form
  * /rollcall/lbmanager/lbManager/dns-change/route53/...      the ID of the last Route 53 change that added an address
@@ -51,7 +56,9 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
     private static final Gson GSON = new Gson();
     private static final Duration REMOVAL_RECORD_TTL = Duration.ofMinutes(15);
 
-    private record Managed(List<String> owned) {}
+    /** @param newSince the Unix time of each new member's registration, in milliseconds. Format version 8 has no such field. */
+    private record Managed(
+            List<String> owned, @SerializedName("new") Map<String, Long> newSince) {}
 
     private record Listed(List<String> members) {}
 
@@ -87,20 +94,33 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
             }
             String name = key.substring(prefix.length());
             try {
-                List<String> owned = value.isEmpty()
-                        ? List.of()
-                        : GSON.fromJson(value, Managed.class).owned();
+                Managed stored = value.isEmpty() ? new Managed(List.of(), null) : GSON.fromJson(value, Managed.class);
+                Set<Member> retiring = listed(values, "retiring/", name);
                 all.put(
                         LoadBalancerId.of(BalancerKey.parse(name + "/multiple")),
                         new ManagedRecord(
-                                members(name, owned),
+                                members(name, stored.owned()),
                                 listed(values, "existing/", name),
-                                listed(values, "retiring/", name)));
+                                retiring,
+                                newMembers(name, stored, retiring)));
             } catch (IllegalArgumentException | JsonParseException | NullPointerException e) {
                 Log.of("etcd").warn("ignoring unknown key", "key", key);
             }
         });
         return all;
+    }
+
+    /** In format version 8, all members with a key count as new while other members are retiring. */
+    private NewMembers newMembers(String balancer, Managed stored, Set<Member> retiring) {
+        if (stored.newSince() == null) {
+            return retiring.isEmpty()
+                    ? NewMembers.NONE
+                    : NewMembers.NONE.with(
+                            KeyIndex.membersIn(readKeys(balancer + "/")).members(), Instant.now());
+        }
+        return new NewMembers(stored.newSince().entrySet().stream()
+                .collect(Collectors.toMap(
+                        entry -> member(balancer, entry.getKey()), entry -> Instant.ofEpochMilli(entry.getValue()))));
     }
 
     private Set<Member> listed(Map<String, String> values, String folder, String balancer) {
@@ -111,9 +131,11 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
     }
 
     private static Set<Member> members(String balancer, List<String> names) {
-        return names.stream()
-                .map(name -> MemberKey.parse(balancer + "/multiple/" + name).member())
-                .collect(Collectors.toSet());
+        return names.stream().map(name -> member(balancer, name)).collect(Collectors.toSet());
+    }
+
+    private static Member member(String balancer, String name) {
+        return MemberKey.parse(balancer + "/multiple/" + name).member();
     }
 
     private static List<String> names(Set<Member> members) {
@@ -127,8 +149,10 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
 
     @Override
     public void save(LoadBalancerId balancer, ManagedRecord record) {
-        EtcdTransaction save =
-                etcd.transaction().put(key("managed/", balancer), GSON.toJson(new Managed(names(record.owned()))));
+        Map<String, Long> newSince = new TreeMap<>();
+        record.newMembers().since().forEach((member, time) -> newSince.put(member.toString(), time.toEpochMilli()));
+        EtcdTransaction save = etcd.transaction()
+                .put(key("managed/", balancer), GSON.toJson(new Managed(names(record.owned()), newSince)));
         saveList(save, key("existing/", balancer), record.existing());
         saveList(save, key("retiring/", balancer), record.retiring());
         write(save);
@@ -182,19 +206,9 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
 
     @Override
     public Map<String, Long> readKeys(String prefix) {
-        return revisions(etcd.all(configPath + "/" + prefix).stream());
-    }
-
-    @Override
-    public Map<String, Long> readPermanentKeysAt(String prefix, long revision) {
-        return revisions(etcd.allAt(configPath + "/" + prefix, revision).stream()
-                .flatMap(List::stream)
-                .filter(entry -> entry.lease() == 0));
-    }
-
-    private Map<String, Long> revisions(Stream<EtcdEntry> entries) {
-        return entries.collect(
-                Collectors.toMap(entry -> entry.key().substring(configPath.length() + 1), EtcdEntry::modRevision));
+        return etcd.all(configPath + "/" + prefix).stream()
+                .collect(Collectors.toMap(
+                        entry -> entry.key().substring(configPath.length() + 1), EtcdEntry::modRevision));
     }
 
     /** Deletes keys that were not put again since. */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * The result of {@code lbmanager plan} for one load balancer.
  *
  * @param changes empty if the members could not be read
+ * @param waiting the members that are deregistered when a new member is in service
  * @param existing the members that stay without a key
  * @param ttl the TTL that would be set
  */
@@ -26,6 +27,7 @@ import org.jspecify.annotations.NullMarked;
 public record PlanReport(
         LoadBalancerId id,
         Optional<ChangePlan> changes,
+        Set<Member> waiting,
         Set<Member> existing,
         Optional<Duration> ttl,
         Optional<String> problem) {
@@ -33,6 +35,7 @@ public record PlanReport(
     public String text() {
         String members = changes.map(plan -> line("register", plan.register(), "")
                         + line("deregister", plan.deregister(), "")
+                        + line("wait", waiting, ": deregistered when a new member is in service")
                         + line("hold back", plan.heldBack(), ": " + plan.holdReason())
                         + line("keep", existing, ": " + LoadBalancerView.EXISTING))
                 .orElse("");
@@ -63,6 +66,9 @@ public record PlanReport(
         changes.ifPresent(plan -> {
             object.add("register", names(plan.register()));
             object.add("deregister", names(plan.deregister()));
+            if (!waiting.isEmpty()) {
+                object.add("waiting", names(waiting));
+            }
             if (!existing.isEmpty()) {
                 object.add("existing", names(existing));
             }
