@@ -89,6 +89,19 @@ class AwsClientsTest {
                 }));
     }
 
+    /** The SDK's quota of retries lasts for about 35 failed calls. */
+    @Test
+    void everyCallOfALongOutageIsRetried() {
+        aws.unavailable("DescribeLoadBalancers", AwsProxy.ALWAYS);
+        ElasticLoadBalancingClient elb = elb(1);
+
+        for (int call = 0; call < 50; call++) {
+            assertThat(failure(elb::describeLoadBalancers).isTransient()).isTrue();
+        }
+
+        assertThat(aws.calls("DescribeLoadBalancers")).isEqualTo(100);
+    }
+
     /** What making a client ends with. */
     private RollcallException failure(Map<String, String> environment) {
         return failure(() -> clients(0, environment).client(ElasticLoadBalancingClient.builder()));

@@ -228,6 +228,8 @@ final class ClientFactory {
     private RetryStrategy retryStrategy() {
         return AwsRetryStrategy.standardRetryStrategy().toBuilder()
                 .maxAttempts(settings.retries() + 1)
+                // The SDK's quota would end all retries after about 35 of them, although the next attempt may succeed.
+                .circuitBreakerEnabled(false)
                 .retryOnException(e -> AwsErrors.isThrottling(e) || TOKEN_ERRORS.contains(AwsErrors.code(e)))
                 .build();
     }
