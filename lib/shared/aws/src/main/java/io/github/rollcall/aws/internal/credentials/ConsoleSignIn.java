@@ -15,7 +15,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.signin.SigninClient;
-import software.amazon.awssdk.services.signin.internal.DpopAuthPlugin;
 import software.amazon.awssdk.services.signin.model.AccessDeniedException;
 import software.amazon.awssdk.services.signin.model.AccessToken;
 import software.amazon.awssdk.services.signin.model.CreateOAuth2TokenRequest;
@@ -25,7 +24,7 @@ import software.amazon.awssdk.services.signin.model.OAuth2ErrorCode;
 
 /** Reads the credentials that {@code aws login} has stored, and refreshes them as the AWS CLI does. */
 @NullMarked
-record ConsoleSignIn(StsClients clients, SignInToken token, Optional<Setting> profileRegion) {
+record ConsoleSignIn(StsClients clients, SignInToken token, String session, Optional<Setting> profileRegion) {
     private static final Duration REFRESH_BEFORE_EXPIRY = Duration.ofMinutes(5);
     private static final Predicate<String> IS_REGION =
             Pattern.compile("[a-z0-9-]+").asMatchPredicate();
@@ -91,7 +90,7 @@ record ConsoleSignIn(StsClients clients, SignInToken token, Optional<Setting> pr
     }
 
     private CreateOAuth2TokenResponse redeemIn(Optional<String> region) {
-        CreateOAuth2TokenRequest request = request();
+        CreateOAuth2TokenRequest request = RefreshRequest.of(token, session);
         return token.call(
                 clients,
                 SigninClient.builder(),
@@ -106,22 +105,5 @@ record ConsoleSignIn(StsClients clients, SignInToken token, Optional<Setting> pr
         return Stream.<Throwable>iterate(refusal, Objects::nonNull, Throwable::getCause)
                 .anyMatch(cause -> cause instanceof AccessDeniedException denied
                         && denied.error() == OAuth2ErrorCode.INSUFFICIENT_PERMISSIONS);
-    }
-
-    /** The plugin signs the request with the private key of the sign-in, which the service requires. */
-    private CreateOAuth2TokenRequest request() {
-        JsonObject fields = token.fields();
-        DpopAuthPlugin proof;
-        try {
-            proof = DpopAuthPlugin.create(token.text(fields, "dpopKey"));
-        } catch (RuntimeException e) {
-            throw token.malformed("dpopKey");
-        }
-        return CreateOAuth2TokenRequest.builder()
-                .tokenInput(input -> input.grantType("refresh_token")
-                        .clientId(token.text(fields, "clientId"))
-                        .refreshToken(token.text(fields, "refreshToken")))
-                .overrideConfiguration(overrides -> overrides.addPlugin(proof))
-                .build();
     }
 }

@@ -72,9 +72,12 @@ public final class CredentialFetcher {
     }
 
     private ExpiringCredentials signIn(CredentialSource.SignIn source, SignInToken token) {
-        return source.method() instanceof CredentialSource.SignIn.IdentityCenter role
-                ? new IdentityCenterSignIn(clients, token, role).credentials()
-                : new ConsoleSignIn(clients, token, source.region()).credentials();
+        return switch (source.method()) {
+            case CredentialSource.SignIn.IdentityCenter role ->
+                new IdentityCenterSignIn(clients, token, role).credentials();
+            case CredentialSource.SignIn.Console(String session) ->
+                new ConsoleSignIn(clients, token, session, source.region()).credentials();
+        };
     }
 
     ExpiringCredentials instanceRole() {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Arrays;
@@ -42,6 +43,11 @@ final class SignInToken {
         } catch (IOException e) {
             throw ended("cannot read " + source.tokenFile() + ": " + RollcallException.reason(e), e);
         }
+    }
+
+    /** Returns the cache folder that has the file. */
+    Path folder() {
+        return source.tokenFile().resolveSibling("");
     }
 
     JsonObject fields() {
@@ -108,7 +114,10 @@ final class SignInToken {
 
     /** Returns the advice to sign in again, with the command. */
     String signInAgain() {
-        String command = source.method() instanceof CredentialSource.SignIn.Console ? "aws login" : "aws sso login";
+        String command = switch (source.method()) {
+            case CredentialSource.SignIn.Console _ -> "aws login";
+            case CredentialSource.SignIn.IdentityCenter _ -> "aws sso login";
+        };
         return "run: " + command + " --profile " + ShellWords.quote(source.profile());
     }
 
