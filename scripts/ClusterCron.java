@@ -281,7 +281,7 @@ class ClusterCron extends Tool {
 // These options make the JVM start faster and use less memory. See docs/java.md#the-options-in-the-scripts.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms16m -Xmn12m -Xmx64m
 //RUNTIME_OPTIONS -XX:-MaxFDLimit -XX:-UsePerfData
-//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
+//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
 //COMPILE_OPTIONS --release 25 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
