@@ -42,12 +42,13 @@
     -->
     <!-- docker-java calls a constructor that HttpClient 5.7 does not have. -->
     <httpclient5.version>5.6.6</httpclient5.version>
-    <jetcd.version>0.8.7</jetcd.version>
+    <jetcd.version>0.8.8</jetcd.version>
     <protobuf.version>4.37.1</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
     <jackson.version>2.23.1</jackson.version>
     <guava.version>33.8.0-jre</guava.version>
-    <vertx.version>5.2.5</vertx.version>
+    <!-- jetcd is compiled against internal classes of Vert.x 4.5, which Vert.x 5 has moved. -->
+    <vertx.version>4.5.35</vertx.version>
   </properties>
 
   <dependencyManagement>
@@ -298,12 +299,8 @@
         <exclusions>
           <!-- vertx-core requests these, but nothing here loads them. -->
           <exclusion>
-            <groupId>tools.jackson.core</groupId>
+            <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>tools.jackson.core</groupId>
-            <artifactId>jackson-databind</artifactId>
           </exclusion>
           <exclusion>
             <groupId>io.netty</groupId>
@@ -311,15 +308,7 @@
           </exclusion>
           <exclusion>
             <groupId>io.netty</groupId>
-            <artifactId>netty-codec-classes-quic</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
             <artifactId>netty-codec-compression</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-http3</artifactId>
           </exclusion>
           <exclusion>
             <groupId>io.netty</groupId>
@@ -399,7 +388,7 @@
         <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
       </dependency>
-      <!-- jetcd, gRPC and docker-java request releases of netty, Jackson, Guava and Vert.x that have security advisories. -->
+      <!-- jetcd, gRPC and docker-java request older releases of netty, Jackson, Guava and Vert.x, some with security advisories. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -422,6 +411,11 @@
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-core</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc</artifactId>
         <version>${vertx.version}</version>
       </dependency>
       <dependency>
