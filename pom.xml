@@ -428,12 +428,6 @@
         <artifactId>picocli</artifactId>
         <version>4.7.7</version>
       </dependency>
-      <!-- For install, which brings old classes up to what a class archive takes. -->
-      <dependency>
-        <groupId>org.ow2.asm</groupId>
-        <artifactId>asm</artifactId>
-        <version>9.11.1</version>
-      </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
@@ -449,13 +443,17 @@
         <artifactId>slf4j-jdk14</artifactId>
         <version>2.0.20</version>
       </dependency>
-      <!-- The library does not use it, but a script may name it without a version. -->
+      <!-- The library does not use the next three, but a script may name them without a version. -->
       <dependency>
         <groupId>dev.failsafe</groupId>
         <artifactId>failsafe</artifactId>
         <version>3.3.2</version>
       </dependency>
-      <!-- One datagram to systemd: the JDK has no datagram sockets of the AF_UNIX family. -->
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>9.11.1</version>
+      </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>
         <artifactId>jna</artifactId>

@@ -1,11 +1,11 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 25+
+//RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 // In a checkout, first run ./jbang --version once to build these libraries.
 //DEPS io.github.rollcall:rollcall-parent:0.21.0@pom
 //DEPS io.github.rollcall:rollcall-loadbalancer:0.21.0
 //DEPS io.prometheus:prometheus-metrics-core
 //DEPS io.prometheus:prometheus-metrics-exposition-textformats
-//DEPS net.java.dev.jna:jna
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;

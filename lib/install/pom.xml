@@ -19,9 +19,5 @@
       <groupId>io.github.rollcall</groupId>
       <artifactId>rollcall-core</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-    </dependency>
   </dependencies>
 </project>

@@ -52,7 +52,7 @@ class MergedJarDependenciesTest {
             "Status page and metrics",
             List.of("io.prometheus:prometheus-metrics-core", "io.prometheus:prometheus-metrics-exposition-textformats"),
             "Notifying systemd",
-            List.of("net.java.dev.jna:jna"));
+            List.of());
 
     private final Moto moto = Moto.shared();
 
@@ -62,7 +62,7 @@ class MergedJarDependenciesTest {
     /** Returns the probe, with the jars that JBang resolves for a part. A part that uses the SDK also needs those of any AWS call. */
     private ToolRunner probe(String part) throws IOException {
         List<String> own = DEPENDENCIES.get(part);
-        boolean usesAws = own.get(0).startsWith("software.amazon");
+        boolean usesAws = own.stream().anyMatch(artifact -> artifact.startsWith("software.amazon"));
         Stream<String> library = Stream.of(
                 "io.github.rollcall:rollcall-parent:" + ToolRunner.version() + "@pom",
                 "io.github.rollcall:rollcall:" + ToolRunner.version());

@@ -36,7 +36,7 @@ class BundleLibcTest {
         }
 
         assertThat(needed)
-                .containsKeys("libjvm.so", "libjnidispatch.so")
+                .containsKey("libjvm.so")
                 .allSatisfy((file, minor) -> assertThat(minor).as(file).isLessThanOrEqualTo(NEWEST_MINOR));
     }
 }

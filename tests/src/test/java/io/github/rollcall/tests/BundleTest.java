@@ -88,7 +88,7 @@ class BundleTest extends ElbPresenceScene {
         JsonObject bom = JsonParser.parseString(Files.readString(doc.resolve("sbom.cdx.json")))
                 .getAsJsonObject();
         assertThat(bom.get("bomFormat").getAsString()).isEqualTo("CycloneDX");
-        List<String> listed = new ArrayList<>(List.of("ElbPresence.jar", "libjnidispatch.so"));
+        List<String> listed = new ArrayList<>(List.of("ElbPresence.jar"));
         for (JsonElement element : bom.getAsJsonArray("components")) {
             JsonObject component = element.getAsJsonObject();
             if (component.has("purl")) {
@@ -109,8 +109,6 @@ class BundleTest extends ElbPresenceScene {
         Run sum = ToolRunner.command("sha256sum", "-c", bundle.getFileName() + ".sha256")
                 .start(bundle.getParent(), "");
         assertThat(sum.exit()).as("%s", sum).isZero();
-        assertThat(root.resolve("lib/jars/libjnidispatch.so")).exists();
-        assertThat(root.resolve("bin/elb-presence")).content().contains("-Djna.boot.library.path=$here/jars/");
         assertThat(root.resolve("lib/systemd/system/elb-presence@.service")).exists();
         assertThat(root.resolve("share/man/man1/elb-presence.1")).content().startsWith(".TH ELB-PRESENCE 1");
         assertThat(root.resolve("share/bash-completion/completions/elb-presence"))

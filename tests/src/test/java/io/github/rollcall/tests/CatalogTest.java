@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code jbang-catalog.json}, the scripts behind it, and what they download. */
 @Tag("install")
@@ -100,18 +101,12 @@ class CatalogTest {
                 .containsExactly("--release 25 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1");
     }
 
-    /** Otherwise JDK 24 and later print a warning when the tool notifies systemd. The shell only passes JNA on to scripts. */
+    /** Otherwise JDK 24 and later print a warning when the tool notifies systemd. */
     @ParameterizedTest
-    @MethodSource("names")
-    void aScriptThatUsesJnaAllowsNativeAccess(String alias) throws IOException {
-        boolean usesJna = !alias.equals("shell")
-                && jars(alias).stream()
-                        .anyMatch(jar -> jar.getFileName().toString().startsWith("jna-"));
-        String options = String.join(" ", directives(script(alias), "RUNTIME_OPTIONS"));
-
-        assertThat(!usesJna || options.contains("--enable-native-access=ALL-UNNAMED"))
-                .as("%s uses no JNA or allows native access", alias)
-                .isTrue();
+    @ValueSource(strings = {"elb-presence", "etcd-aws-cluster", "etcd-presence", "lbmanager"})
+    void aDaemonAllowsNativeAccess(String alias) throws IOException {
+        assertThat(String.join(" ", directives(script(alias), "RUNTIME_OPTIONS")))
+                .contains("--enable-native-access=ALL-UNNAMED");
     }
 
     @Test

@@ -103,7 +103,7 @@ class MissingDependencyTest {
 
     @Test
     void aFeatureThatIsNotUsedNeedsNoLibrary() {
-        ToolRun run = without("jna|prometheus|etcd|grpc|netty|awssdk").run();
+        ToolRun run = without("prometheus|etcd|grpc|netty|awssdk").run();
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(run.err()).isEmpty();
@@ -147,13 +147,13 @@ class MissingDependencyTest {
     }
 
     @Test
-    void systemdWithoutJnaIsAWarning(@TempDir Path folder) {
+    void systemdNeedsNoLibraryAndAFailedNotificationIsAWarning(@TempDir Path folder) {
         ToolRun run = without("jna")
                 .env("NOTIFY_SOCKET", folder.resolve("notify").toString())
                 .run();
 
         assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(run.err()).contains("warning", "'//DEPS net.java.dev.jna:jna'");
+        assertThat(run.err()).contains("warning", "No such file or directory");
     }
 
     @Test
@@ -161,7 +161,8 @@ class MissingDependencyTest {
         assertThat(MissingDependency.explain(new NoClassDefFoundError("[Lcom/github/dockerjava/api/DockerClient;")))
                 .hasValueSatisfying(
                         message -> assertThat(message).contains("docker-java-core", "transport-httpclient5"));
-        assertThat(MissingDependency.explain(new NoClassDefFoundError("Could not initialize class com.sun.jna.Native")))
+        assertThat(MissingDependency.explain(
+                        new NoClassDefFoundError("Could not initialize class io.etcd.jetcd.Client")))
                 .isEmpty();
         assertThat(MissingDependency.explain(new NoClassDefFoundError("org/example/Mine")))
                 .isEmpty();

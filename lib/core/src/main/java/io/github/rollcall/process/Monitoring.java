@@ -3,7 +3,6 @@ package io.github.rollcall.process;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
-import io.github.rollcall.tool.MissingDependency;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
@@ -97,8 +96,7 @@ public final class Monitoring implements AutoCloseable {
             SystemdSocket.send(socket, message.getBytes(StandardCharsets.UTF_8));
             outage.recovered();
         } catch (IOException | LinkageError e) {
-            String reason = MissingDependency.explain(e).orElse(e.getMessage());
-            String sentence = "notification failed: NOTIFY_SOCKET=" + socket + ": " + reason;
+            String sentence = "notification failed: NOTIFY_SOCKET=" + socket + ": " + e.getMessage();
             outage.failed(new RollcallException(ExitCode.UNAVAILABLE, sentence, e), null);
         }
     }

@@ -19,7 +19,6 @@ public final class MissingDependency {
 
     /** The first match applies. */
     private static final List<Library> LIBRARIES = List.of(
-            new Library(List.of("com.sun.jna."), List.of("net.java.dev.jna:jna")),
             new Library(
                     List.of("io.prometheus."),
                     List.of(
@@ -35,8 +34,7 @@ public final class MissingDependency {
                     List.of("com.github.dockerjava."),
                     List.of(
                             "com.github.docker-java:docker-java-core",
-                            "com.github.docker-java:docker-java-transport-httpclient5")),
-            new Library(List.of("org.objectweb.asm."), List.of("org.ow2.asm:asm")));
+                            "com.github.docker-java:docker-java-transport-httpclient5")));
 
     private MissingDependency() {}
 

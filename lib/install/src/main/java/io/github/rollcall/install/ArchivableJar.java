@@ -4,6 +4,10 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassFileVersion;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeTransform;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -12,14 +16,10 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.Opcodes;
 
 /**
  * A jar whose classes a {@link ClassArchive} can take. The JVM keeps no class in it whose file is in a format older than Java
- * 6's, without the tables by which the JVM verifies a class at once: picocli's are, all of them. ASM writes them anew in Java
+ * 6's, without the tables by which the JVM verifies a class at once: picocli's are, all of them. They are written anew in Java
  * 7's format; what they do stays the same.
  */
 final class ArchivableJar {
@@ -60,18 +60,18 @@ final class ArchivableJar {
     }
 
     private static byte[] inNewerFormat(byte[] old) {
-        // Looks up which classes have which superclass: in the picocli that runs this, of the same version.
-        ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_FRAMES);
-        ClassVisitor version = new ClassVisitor(Opcodes.ASM9, writer) {
-            @Override
-            public void visit(int is, int access, String name, String signature, String base, String[] interfaces) {
-                super.visit(Math.max(is, Opcodes.V1_7), access, name, signature, base, interfaces);
-            }
-        };
+        // The stack maps need the superclasses, which are looked up in the picocli that runs this, of the same version.
+        ClassFile files = ClassFile.of(ClassFile.StackMapsOption.GENERATE_STACK_MAPS);
+        ClassTransform version = (builder, element) -> builder.with(
+                element instanceof ClassFileVersion given && given.majorVersion() < ClassFile.JAVA_7_VERSION
+                        ? ClassFileVersion.of(ClassFile.JAVA_7_VERSION, 0)
+                        : element);
         try {
-            new ClassReader(old).accept(version, 0);
-            return writer.toByteArray();
-        } catch (RuntimeException | LinkageError e) {
+            // A method gets stack maps only if its code is transformed.
+            return files.transformClass(
+                    files.parse(old),
+                    version.andThen(ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)));
+        } catch (IllegalArgumentException _) {
             // It refers to a class that is not there (Groovy's): it starts slowly, as it is.
             return old;
         }

@@ -26,7 +26,7 @@ record JavaCommand(Path home, List<String> options, List<Path> jars, String main
      */
     private static final List<String> COMMON = List.of(
             "-XX:+IgnoreUnrecognizedVMOptions",
-            // protobuf's, JNA's and netty's, of which Java warns.
+            // Java would warn about protobuf, Netty and the notification of systemd.
             "--sun-misc-unsafe-memory-access=allow",
             "--enable-native-access=ALL-UNNAMED");
 

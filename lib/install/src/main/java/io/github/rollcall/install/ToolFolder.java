@@ -1,8 +1,6 @@
 package io.github.rollcall.install;
 
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,30 +30,11 @@ record ToolFolder(Path root, String tool) {
         List<Path> jars = new ArrayList<>();
         for (Path jar : built.jars()) {
             jars.add(Files.write(folder.resolve(jar.getFileName()), ArchivableJar.read(jar)));
-            if (jar.getFileName().toString().matches("jna-\\d.*")) {
-                unpackLibrary(jar, folder);
-            }
         }
-        JavaCommand command = new JavaCommand(lib.resolve("runtime"), built.options(), jars, built.mainClass())
-                .with("-Djna.boot.library.path=" + folder + "/");
+        JavaCommand command = new JavaCommand(lib.resolve("runtime"), built.options(), jars, built.mainClass());
         command = new ClassArchive(tool, lib, location).train(command);
         Launcher.write(root, tool, note, location, command);
         ManualPage.write(command, tool, root);
         Folders.share(root);
-    }
-
-    /**
-     * Puts the native library beside JNA's jar, by which daemons notify systemd: JNA would unpack it at each start into the
-     * folder of temporary files, from where it cannot be loaded on machines that run nothing there ({@code noexec}).
-     */
-    static void unpackLibrary(Path jar, Path folder) throws IOException {
-        String machine = System.getProperty("os.arch").replace("amd64", "x86-64");
-        try (FileSystem zip = FileSystems.newFileSystem(jar)) {
-            Path library = zip.getPath("com/sun/jna/linux-" + machine, "libjnidispatch.so");
-            // Not on a Mac.
-            if (Files.exists(library)) {
-                Files.copy(library, folder.resolve("libjnidispatch.so"));
-            }
-        }
     }
 }
