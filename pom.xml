@@ -553,6 +553,10 @@
               <include>scripts/*.java</include>
               <include>examples/**/*.java</include>
             </includes>
+            <excludes>
+              <!-- The formatter fails on a compact source file. -->
+              <exclude>examples/library/script.java</exclude>
+            </excludes>
             <palantirJavaFormat>
               <version>2.103.0</version>
             </palantirJavaFormat>

@@ -5,17 +5,14 @@
 //DEPS io.github.rollcall:rollcall-scripting:0.21.0
 
 import io.github.rollcall.script.Rollcall;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Lists the members of the given load balancers, such as tg/api, or of all. AWS_PROFILE selects the account. */
 @NullMarked
-class Script {
-    public static void main(String... args) {
-        try (Rollcall rc = Rollcall.open()) {
-            for (String balancer : args.length > 0 ? List.of(args) : rc.balancers()) {
-                rc.members(balancer).forEach(System.out::println);
-            }
+void main(String... args) {
+    try (Rollcall rc = Rollcall.open()) {
+        for (String balancer : args.length > 0 ? List.of(args) : rc.balancers()) {
+            rc.members(balancer).forEach(IO::println);
         }
     }
 }
