@@ -352,30 +352,38 @@ public final class PrefixWatcher {
             }
             Event event =
                     check == null ? queue.poll(nextCheck - System.nanoTime(), TimeUnit.NANOSECONDS) : queue.take();
-            if (event instanceof Event.Changed change) {
-                if (!apply(change.response())) {
+            switch (event) {
+                // The next round starts the check that is due or was requested.
+                case null -> {}
+                case Event.CheckRequested _ -> {}
+                case Event.Changed(WatchResponse response) -> {
+                    if (!apply(response)) {
+                        return Next.READ_AGAIN;
+                    }
+                    hasDelivered = true;
+                    if (check != null) {
+                        check.checksums().put(reported, checksum);
+                    }
+                }
+                case Event.Failed(CompactedException _) -> {
                     return Next.READ_AGAIN;
                 }
-                hasDelivered = true;
-                if (check != null) {
-                    check.checksums().put(reported, checksum);
+                case Event.Failed(Throwable cause) -> throw etcd.failure(cause);
+                case Event.Checked(CompletableFuture<KeyChecksum> result) -> {
+                    if (check == null) {
+                        continue;
+                    }
+                    if (!finishCheck(check, result)) {
+                        return Next.READ_AGAIN;
+                    }
+                    if (!hasDelivered) {
+                        // An idle watch may be dead. Replacing it now spares the next key the wait for a check.
+                        return Next.WATCH_AGAIN;
+                    }
+                    check = null;
+                    hasDelivered = false;
+                    nextCheck = System.nanoTime() + recheck.toNanos();
                 }
-            } else if (event instanceof Event.Failed failed) {
-                if (failed.cause() instanceof CompactedException) {
-                    return Next.READ_AGAIN;
-                }
-                throw etcd.failure(failed.cause());
-            } else if (event instanceof Event.Checked checked && check != null) {
-                if (!finishCheck(check, checked.result())) {
-                    return Next.READ_AGAIN;
-                }
-                if (!hasDelivered) {
-                    // An idle watch may be dead. Replacing it now spares the next key the wait for a check.
-                    return Next.WATCH_AGAIN;
-                }
-                check = null;
-                hasDelivered = false;
-                nextCheck = System.nanoTime() + recheck.toNanos();
             }
         }
     }

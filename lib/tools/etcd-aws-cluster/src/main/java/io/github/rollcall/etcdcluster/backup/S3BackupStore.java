@@ -280,16 +280,12 @@ final class S3BackupStore implements BackupStore, ProbedStore {
             Thread.currentThread().interrupt();
             throw new RollcallException(ExitCode.TEMPORARY, "the check of the backup was interrupted", e);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof DamagedDatabaseException damage) {
-                throw damaged(backup, String.valueOf(damage.getMessage()));
+            switch (e.getCause()) {
+                case DamagedDatabaseException damage -> throw damaged(backup, String.valueOf(damage.getMessage()));
+                case IOException failure -> throw failure;
+                case Error error -> throw error;
+                case null, default -> throw new IllegalStateException(e.getCause());
             }
-            if (e.getCause() instanceof IOException failure) {
-                throw failure;
-            }
-            if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw new IllegalStateException(e.getCause());
         }
     }
 

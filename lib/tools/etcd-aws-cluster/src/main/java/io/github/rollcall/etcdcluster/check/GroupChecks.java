@@ -207,13 +207,18 @@ public final class GroupChecks implements AutoCloseable {
 
     /** Reports what a run would do now. A start that has to wait for other instances is normal. */
     public Finding decision() {
-        if (decision instanceof Decision.WaitForBoot boot) {
-            return Finding.warning("a start would wait: " + boot.reason(), boot.advice());
-        }
-        if (decision instanceof Decision.Halt halt) {
-            return Finding.failed(withRemedy(halt));
-        }
-        return Finding.ok(decision.verdict() + ": " + decision.reason());
+        return switch (decision) {
+            case Decision.WaitForBoot(String reason, String advice) ->
+                Finding.warning("a start would wait: " + reason, advice);
+            case Decision.Halt halt -> Finding.failed(withRemedy(halt));
+            case Decision.New _,
+                    Decision.Restore _,
+                    Decision.Rejoin _,
+                    Decision.Restart _,
+                    Decision.Join _,
+                    Decision.Change _,
+                    Decision.Done _ -> Finding.ok(decision.verdict() + ": " + decision.reason());
+        };
     }
 
     /** Checks that a new instance with this etcd and this quota could join the cluster. */

@@ -26,20 +26,20 @@ public record ProgramChecks(Map<String, String> variables) {
      * @param ifMissing the finding if there is no etcd on the PATH
      */
     public Finding etcd(Finding ifMissing) {
-        VersionReport report = new InstalledEtcd(variables).report();
-        if (report instanceof VersionReport.Unknown unknown) {
-            Finding broken = Finding.failed(
-                    unknown.reason().exit(), unknown.reason().problem(), "check that etcd --version works");
-            return ifMissing.isFailed() ? broken : broken.orWarning("a start would not check the version");
-        }
-        return report.version()
-                .map(version -> version.isBefore(EtcdVersion.OLDEST_SUPPORTED)
-                        ? Finding.failed(
-                                ExitCode.CONFIG,
-                                "the etcd on the PATH is " + version,
-                                "install etcd 3.4 or later, also in the user data or the image")
-                        : Finding.ok("the etcd on the PATH is " + version))
-                .orElse(ifMissing);
+        return switch (new InstalledEtcd(variables).report()) {
+            case VersionReport.Missing _ -> ifMissing;
+            case VersionReport.Unknown(RollcallException reason) -> {
+                Finding broken = Finding.failed(reason.exit(), reason.problem(), "check that etcd --version works");
+                yield ifMissing.isFailed() ? broken : broken.orWarning("a start would not check the version");
+            }
+            case VersionReport.Known(EtcdVersion version)
+            when version.isBefore(EtcdVersion.OLDEST_SUPPORTED) ->
+                Finding.failed(
+                        ExitCode.CONFIG,
+                        "the etcd on the PATH is " + version,
+                        "install etcd 3.4 or later, also in the user data or the image");
+            case VersionReport.Known(EtcdVersion version) -> Finding.ok("the etcd on the PATH is " + version);
+        };
     }
 
     /** Checks that there is a restore command, and that it is not older than the etcd that wrote the backup. */

@@ -129,11 +129,13 @@ final class BootstrapRules {
     private Decision found(String list, String finding) {
         String reason =
                 finding + "; this node's data directory is " + view.options().dataDir();
-        if (view.origin() instanceof Origin.FromBackup origin) {
-            return new Decision.Restore(
-                    reason + "; the backup is " + origin.backup().describe(), list, origin);
-        }
-        return new Decision.New(reason, list);
+        return switch (view.origin()) {
+            case Origin.Empty _ -> new Decision.New(reason, list);
+            case Origin.FromBackup origin ->
+                new Decision.Restore(
+                        reason + "; the backup is " + origin.backup().describe(), list, origin);
+            case Origin.Blocked blocked -> blocked.halt();
+        };
     }
 
     private Kind kindAt(Witness witness) {

@@ -61,11 +61,11 @@ public record SurveyReport(ClusterSurvey survey) {
     }
 
     private double zoneHoldsQuorum() {
-        Spread spread = survey.outlook().spread();
-        if (spread instanceof Spread.Unknown) {
-            return Double.NaN;
-        }
-        return spread instanceof Spread.Concentrated ? 1 : 0;
+        return switch (survey.outlook().spread()) {
+            case Spread.Safe _ -> 0;
+            case Spread.Concentrated _ -> 1;
+            case Spread.Unknown _ -> Double.NaN;
+        };
     }
 
     private static String sentence(String text) {

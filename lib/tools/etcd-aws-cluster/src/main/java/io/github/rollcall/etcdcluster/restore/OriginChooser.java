@@ -132,22 +132,29 @@ public final class OriginChooser {
     private Origin choose(HistoryReader backups, ClusterView view) {
         BackupStore store = backups.store();
         BackupResolver resolver = new BackupResolver(listed, store, surroundings.requester(), Instant.now());
-        if (choice instanceof RestoreChoice.Named named) {
-            Optional<Backup> backup = store.locate(named.key());
-            return backup.isEmpty()
-                    ? missing(store, named)
-                    : ofStartedFounders(resolver, view, backup)
-                            .orElseGet(() -> restoring(backups, resolver, view, backup.get()));
-        }
-        if (listed.all().isEmpty()) {
-            reportEmpty(store);
-            return new Origin.Empty();
-        }
-        if (choice instanceof RestoreChoice.Latest) {
-            return ofStartedFounders(resolver, view, Optional.empty())
-                    .orElseGet(() ->
-                            restoring(backups, resolver, view, resolver.latest().orElseThrow()));
-        }
+        return switch (choice) {
+            case RestoreChoice.Never _ -> new Origin.Empty();
+            case RestoreChoice.Named named -> {
+                Optional<Backup> backup = store.locate(named.key());
+                yield backup.isEmpty()
+                        ? missing(store, named)
+                        : ofStartedFounders(resolver, view, backup)
+                                .orElseGet(() -> restoring(backups, resolver, view, backup.get()));
+            }
+            case RestoreChoice.Latest _, RestoreChoice.Unspecified _
+            when listed.all().isEmpty() -> {
+                reportEmpty(store);
+                yield new Origin.Empty();
+            }
+            case RestoreChoice.Latest _ ->
+                ofStartedFounders(resolver, view, Optional.empty())
+                        .orElseGet(() -> restoring(
+                                backups, resolver, view, resolver.latest().orElseThrow()));
+            case RestoreChoice.Unspecified _ -> needsRestore(store, resolver, view);
+        };
+    }
+
+    private Origin needsRestore(BackupStore store, BackupResolver resolver, ClusterView view) {
         return new Origin.Blocked(
                 "needs --restore",
                 new Decision.Refuse("no instance has data, but " + store.url() + " has backups; "

@@ -70,9 +70,10 @@ public final class Defragmenter {
         if (!task.attempt(() -> apply(plan, cluster))) {
             return AFTER_FAILURE;
         }
-        return plan instanceof DefragRules.Defragment || plan instanceof DefragRules.MoveLeader
-                ? SETTLE
-                : CHECK_INTERVAL;
+        return switch (plan) {
+            case DefragRules.Defragment _, DefragRules.MoveLeader _ -> SETTLE;
+            case DefragRules.NotNeeded _, DefragRules.Withheld _ -> CHECK_INTERVAL;
+        };
     }
 
     /** Returns why a fragmented member is left as it is. */
@@ -88,28 +89,27 @@ public final class Defragmenter {
         if (!coordination.isCoordinator()) {
             return;
         }
-        if (plan instanceof DefragRules.MoveLeader move) {
-            try (EtcdMaintenance leader = connect(find(move.leader(), cluster))) {
-                leader.moveLeader(move.successor().memberId());
-            }
-            log.info(
-                    "transferred leadership",
-                    "to",
-                    find(move.successor(), cluster).name());
-        } else if (plan instanceof DefragRules.Defragment next) {
-            EtcdMember member = find(next.member(), cluster);
-            log.info(
-                    "defragmenting",
-                    "member",
-                    member.name(),
-                    "bytes",
-                    next.member().size());
-            try (EtcdMaintenance connection = connect(member)) {
-                connection.defragment();
-                long size = connection.report().size();
-                log.info("defragmented", "member", member.name(), "bytes", size);
-                history.add(member.name(), "defragmented to " + Sizes.format(size), "done");
-            }
+        switch (plan) {
+            case DefragRules.MoveLeader(Report leader, Report successor) -> moveLeader(leader, successor, cluster);
+            case DefragRules.Defragment(Report member) -> defragment(find(member, cluster), member.size());
+            case DefragRules.NotNeeded _, DefragRules.Withheld _ -> {}
+        }
+    }
+
+    private void moveLeader(Report leader, Report successor, Serving cluster) {
+        try (EtcdMaintenance connection = connect(find(leader, cluster))) {
+            connection.moveLeader(successor.memberId());
+        }
+        log.info("transferred leadership", "to", find(successor, cluster).name());
+    }
+
+    private void defragment(EtcdMember member, long sizeBefore) {
+        log.info("defragmenting", "member", member.name(), "bytes", sizeBefore);
+        try (EtcdMaintenance connection = connect(member)) {
+            connection.defragment();
+            long size = connection.report().size();
+            log.info("defragmented", "member", member.name(), "bytes", size);
+            history.add(member.name(), "defragmented to " + Sizes.format(size), "done");
         }
     }
 

@@ -109,20 +109,26 @@ public final class MemberCare implements MembershipLoop.Actions {
 
     /** The database file is the last resort. A member that restarts without a quorum has the data but serves no requests. */
     private Saved save(BackupService service) {
-        Health health = local.check();
-        if (health instanceof Serving) {
-            return stored(service, Optional.of(service.take(List.of(local.url()))));
-        }
-        if (health instanceof LocalMember.Isolated) {
-            try {
-                return stored(service, service.rescue(local.url()));
-            } catch (RollcallException e) {
-                if (!members.hasData()) {
-                    throw e;
-                }
-                log.debug("trying the database file: " + e.getMessage());
+        return switch (local.check()) {
+            case Serving _ -> stored(service, Optional.of(service.take(List.of(local.url()))));
+            case LocalMember.Isolated _ -> rescueIsolated(service);
+            case LocalMember.Down _ -> rescueDatabase(service);
+        };
+    }
+
+    private Saved rescueIsolated(BackupService service) {
+        try {
+            return stored(service, service.rescue(local.url()));
+        } catch (RollcallException e) {
+            if (!members.hasData()) {
+                throw e;
             }
+            log.debug("trying the database file: " + e.getMessage());
         }
+        return rescueDatabase(service);
+    }
+
+    private Saved rescueDatabase(BackupService service) {
         try {
             return members.hasData() ? stored(service, members.rescueDatabase(service)) : Saved.ETCD_DOWN;
         } catch (RollcallException e) {

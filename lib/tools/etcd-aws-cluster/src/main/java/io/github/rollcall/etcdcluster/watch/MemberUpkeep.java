@@ -215,15 +215,22 @@ public final class MemberUpkeep implements AutoCloseable {
         return observing(Purpose.OWN_MEMBER, observer -> {
             ClusterView view = observer.observe();
             Decision decision = rule.apply(view);
-            if (decision instanceof Decision.Leave leave) {
-                changes.leave(view, leave);
-                return Departure.LEFT;
-            }
-            if (decision instanceof Decision.Wait && isOnlyVoter(view)) {
-                return Departure.LAST_MEMBER;
-            }
-            throwIfHalted(decision);
-            return Departure.NOT_A_MEMBER;
+            return switch (decision) {
+                case Decision.Leave leave -> {
+                    changes.leave(view, leave);
+                    yield Departure.LEFT;
+                }
+                case Decision.Done _ -> Departure.NOT_A_MEMBER;
+                case Decision.Wait _ when isOnlyVoter(view) -> Departure.LAST_MEMBER;
+                case Decision.Halt halt -> throw halt.failure();
+                case Decision.New _,
+                        Decision.Restore _,
+                        Decision.Rejoin _,
+                        Decision.Restart _,
+                        Decision.Join _,
+                        Decision.Change _ ->
+                    throw new IllegalStateException("not a decision about leaving: " + decision.verdict());
+            };
         });
     }
 

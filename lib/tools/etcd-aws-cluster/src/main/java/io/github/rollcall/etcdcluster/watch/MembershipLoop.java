@@ -85,16 +85,21 @@ public final class MembershipLoop {
     public Duration step() {
         Presence presence = notices.get();
         phase = presence instanceof Presence.Absent notice && notice.isPermanent() ? depart(notice) : stay(presence);
-        if (phase instanceof Released || phase instanceof Left) {
-            hooks.accept(Progress.OUT);
-        }
+        Duration pause = switch (phase) {
+            case Staying _ -> TICK;
+            case Leaving _ -> LEAVE_RETRY;
+            case Released _, Left _ -> {
+                hooks.accept(Progress.OUT);
+                yield LEAVE_RETRY;
+            }
+        };
         if (phase instanceof Left || !isCoordinator.getAsBoolean()) {
             care.standBy();
         } else if (time.nanoTime() - nextRemoval >= 0) {
             care.removeGoneMembers();
             nextRemoval = time.nanoTime() + REMOVAL_INTERVAL.toNanos();
         }
-        return phase instanceof Staying ? TICK : LEAVE_RETRY;
+        return pause;
     }
 
     /** Returns true unless this instance is being terminated. */
@@ -103,15 +108,16 @@ public final class MembershipLoop {
     }
 
     private Phase depart(Presence.Absent notice) {
-        if (phase instanceof Left && health.get() instanceof LocalMember.Down) {
-            return phase;
-        }
-        if (phase instanceof Released || phase instanceof Left) {
-            return care.leave() == TerminationPlan.Attempt.LEFT ? new Left() : new Released();
-        }
+        return switch (phase) {
+            case Staying _ -> follow(new TerminationPlan(care, leaveTimeout, time), notice);
+            case Leaving(TerminationPlan plan) -> follow(plan, notice);
+            case Left left when health.get() instanceof LocalMember.Down -> left;
+            case Released _, Left _ -> care.leave() == TerminationPlan.Attempt.LEFT ? new Left() : new Released();
+        };
+    }
+
+    private Phase follow(TerminationPlan plan, Presence.Absent notice) {
         hooks.accept(Progress.IN_TRANSITION);
-        TerminationPlan plan =
-                phase instanceof Leaving leaving ? leaving.plan() : new TerminationPlan(care, leaveTimeout, time);
         return switch (plan.step(Optional.ofNullable(notice.deadline()))) {
             case HOLD -> new Leaving(plan);
             case RELEASE -> new Released();

@@ -80,13 +80,12 @@ final class S3Upload {
         this.s3 = s3;
         this.bucket = bucket.name();
         this.key = key;
-        if (bucket.encryption() instanceof Encryption.Kms kms) {
-            algorithm = ServerSideEncryption.AWS_KMS;
-            kmsKey = kms.key();
-        } else {
-            algorithm = bucket.encryption() instanceof Encryption.S3Managed ? ServerSideEncryption.AES256 : null;
-            kmsKey = null;
-        }
+        algorithm = switch (bucket.encryption()) {
+            case Encryption.Kms _ -> ServerSideEncryption.AWS_KMS;
+            case Encryption.S3Managed _ -> ServerSideEncryption.AES256;
+            case Encryption.BucketDefault _, Encryption.IfRequired _ -> null;
+        };
+        kmsKey = bucket.encryption() instanceof Encryption.Kms(String id) ? id : null;
     }
 
     String text(String text, Consumer<PutObjectRequest.Builder> condition) {
