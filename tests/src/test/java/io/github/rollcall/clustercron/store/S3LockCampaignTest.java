@@ -228,6 +228,25 @@ class S3LockCampaignTest {
     }
 
     @Test
+    void aWriteThatArrivesAfterTheEndOfItsRunHoldsNoLock() {
+        Node first = new Node();
+        first.start("job", first::run);
+        time.sleep(ofSeconds(1));
+        String content = new StoreObjects(
+                        clients, S3StoreSettings.parse("--store", "s3://" + MemoryBucket.NAME, new S3Options()))
+                .read(LOCK)
+                .orElseThrow()
+                .text();
+        assertThat(new Node().lock().acquire()).as("during the run").isFalse();
+        first.finish.complete(true);
+        time.sleep(ofSeconds(1));
+
+        bucket.put(LOCK, content, trueClock.instant());
+
+        assertThat(new Node().lock().acquire()).isTrue();
+    }
+
+    @Test
     void anotherProgramsObjectIsNeitherReplacedNorDeleted() {
         bucket.put(LOCK, "{\"owner\": \"another program\"}", trueClock.instant().minusSeconds(86_400));
         JobStore.Lock lock = new Node().lock();

@@ -58,10 +58,24 @@ public final class S3JobStore implements JobStore {
     @Override
     public boolean hasRun(Slot slot, String holder) {
         return StoredJson.tryRead(holder, S3Claim.Value.class)
-                .flatMap(claim -> document(slot.job()).flatMap(document -> document.entry(claim.run())))
-                .map(entry -> entry.run().end())
-                .filter(end -> end.attempts() > 0)
+                .filter(claim -> hasExited(slot.job(), claim.run()))
                 .isPresent();
+    }
+
+    /** Returns true if a run has recorded the exit of its command. A malformed status shows no run. */
+    private boolean hasExited(String job, String run) {
+        try {
+            return document(job)
+                    .flatMap(document -> document.entry(run))
+                    .map(entry -> entry.run().end())
+                    .filter(end -> end.attempts() > 0)
+                    .isPresent();
+        } catch (RollcallException e) {
+            if (e.exit() != ExitCode.DATA) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     @Override
@@ -71,7 +85,7 @@ public final class S3JobStore implements JobStore {
 
     @Override
     public Lock lock(RunIdentity run) {
-        return new S3Lock(objects, run, clock);
+        return new S3Lock(objects, run, clock, holder -> hasExited(run.job(), holder));
     }
 
     @Override

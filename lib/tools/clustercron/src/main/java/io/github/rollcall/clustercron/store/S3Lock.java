@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,6 +25,9 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>Another run takes the lock over if the object is older than a heartbeat is valid. It measures that age by the clock of S3, so a
  * node with a wrong clock cannot take a living run's lock. To read that clock, it writes a probe and lists both objects.
+ *
+ * <p>A request that timed out can create the object after its run has released the lock. The lock is therefore also free if the
+ * history shows that the holder's command has exited.
  */
 @NullMarked
 final class S3Lock implements JobStore.Lock {
@@ -52,12 +56,19 @@ final class S3Lock implements JobStore.Lock {
     private final RunIdentity run;
     private final String key;
     private final Timeline time;
+    private final Predicate<String> hasEnded;
     private final LockLog log;
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private Optional<Hold> hold = Optional.empty();
     private long beats;
 
-    S3Lock(StoreObjects objects, RunIdentity run, Timeline time) {
+    /**
+     * Creates the lock without sending a request.
+     *
+     * @param hasEnded returns true if the run with the given ID has recorded the exit of its command
+     */
+    S3Lock(StoreObjects objects, RunIdentity run, Timeline time, Predicate<String> hasEnded) {
+        this.hasEnded = hasEnded;
         this.objects = objects;
         this.run = run;
         this.key = objects.location().lock(run.job());
@@ -117,7 +128,7 @@ final class S3Lock implements JobStore.Lock {
         hold = Optional.empty();
         Optional<S3Bucket.Text> found = objects.read(key);
         // After a lost response, the object is this run's own.
-        if (found.isPresent() && !parse(found.get()).run().equals(run.run()) && !hasExpired()) {
+        if (found.isPresent() && isHeldByOther(parse(found.get()).run())) {
             return Optional.of(found.get().text());
         }
         // The object was read before its age was measured, so this write fails if a heartbeat has arrived since.
@@ -128,6 +139,10 @@ final class S3Lock implements JobStore.Lock {
         return Optional.of(winner.orElseThrow(
                         () -> new RollcallException(ExitCode.TEMPORARY, "another request has just changed the lock"))
                 .text());
+    }
+
+    private boolean isHeldByOther(String holder) {
+        return !holder.equals(run.run()) && !hasEnded.test(holder) && !hasExpired();
     }
 
     private boolean write(Optional<S3Bucket.Text> expected) {
