@@ -20,20 +20,20 @@ class SecretFirstWordTest extends JobScene {
 
     @Test
     void theRunFailsAndIsReportedWithoutThePassword() {
-        InProcess job = tool().args(withCommand(SLOT + " -v --keep-output", "PGPASSWORD=a/" + SECRET, "dump"));
+        InProcess job = tool().args(withCommand(SLOT + " -v --keep-output", "PGPASSWORD=a/" + SECRET, "no-such-dump"));
 
         Run run = job.run();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(127);
-        assertThat(run.err()).contains("cannot start 'PGPASSWORD': no such command", "env NAME=VALUE", "sh -c");
+        assertThat(run.err()).contains("cannot start 'no-such-dump': no such command");
         String name = onlyJob().get("job").getAsString();
         assertThat(state()).isEqualTo("failed");
         assertThat(job.run().exit()).as("the slot was released").isEqualTo(127);
-        Run check = tool().args(withCommand(SLOT + " --check", "PGPASSWORD=a/" + SECRET, "dump"))
+        Run check = tool().args(withCommand(SLOT + " --check", "PGPASSWORD=a/" + SECRET, "no-such-dump"))
                 .run();
         assertThat(check.exit()).isEqualTo(78);
-        assertThat(check.out()).contains("'PGPASSWORD' does not exist", "env NAME=VALUE");
-        assertThat(control("history", name).out()).contains("cannot start 'PGPASSWORD'");
+        assertThat(check.out()).contains("'no-such-dump' does not exist");
+        assertThat(control("history", name).out()).contains("cannot start 'no-such-dump'");
         List<Run> others = List.of(
                 run,
                 check,
@@ -41,6 +41,8 @@ class SecretFirstWordTest extends JobScene {
                 control("jobs", "--prometheus"),
                 tool().args(withCommand(SLOT + " --explain", "PGPASSWORD=" + SECRET, "dump"))
                         .run(),
+                tool().args(withCommand("-v", "PGPASSWORD=" + SECRET, "false")).run(),
+                tool().args(withCommand("-v", "A=b", "PGPASSWORD=" + SECRET)).run(),
                 tool().args(withCommand("-v", "dump -p " + SECRET)).run(),
                 tool().args(withCommand("-v --job line --keep-output", "PGPASSWORD=" + SECRET + " dump"))
                         .run(),

@@ -71,7 +71,7 @@ class TimerUnitsTest {
                         .run()
                         .out())
                 .containsPattern("command line +not checked");
-        for (String line : List.of("no-such-program --all", "ssh db cd /old && rm file")) {
+        for (String line : List.of("no-such-program --all", "curl http://127.0.0.1:9/?a=1&b=2")) {
             assertThat(service(group.master(), "line", line, "--check").run().exit())
                     .isEqualTo(78);
         }

@@ -40,6 +40,12 @@ class JobCommandTest {
                 "rm x[0-9]",
                 "rm x{a,b}",
                 "a # b",
+                "a #b",
+                "cd /tmp;LANG=C a",
+                "exec a",
+                ". /etc/job",
+                "nice tar czf keys.tgz /etc/ssh && upload",
+                "ssh db dump | gzip > db.gz",
                 "a&&b;c",
                 "a& b",
                 "(a&)",
@@ -96,28 +102,12 @@ class JobCommandTest {
         assertThat(nested.operatorArgument()).contains("&&");
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "ssh db cd /old && rm secret", "/usr/bin/ssh db dump > secret", "sudo -u app ssh db a;secret",
-                "ssh db 'a' | secret", "timeout 5m autossh db rm $(secret)", "-- pdsh -a a || secret"
-            })
-    void anOperatorAfterSshIsRefused(String line) {
-        assertThat(ofTimer(line).refusal().orElseThrow())
-                .hasMessageContaining("ARGUMENTS 'COMMAND'")
-                .hasMessageNotContaining("secret");
-    }
-
-    /** Bash would run each line with a shorter argument, and exit with 0. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "curl http://h/cron?key=secret&task=digest",
-                "load Server=db;Password=secret",
-                "notify --channel #secret --send"
-            })
-    void anArgumentThatBashWouldCutIsRefused(String line) {
-        assertThat(ofTimer(line).refusal().orElseThrow())
+    /** Bash would run the line with a shorter argument, and exit with 0. */
+    @Test
+    void anArgumentThatBashWouldCutIsRefused() {
+        assertThat(ofTimer("curl http://h/cron?key=secret&task=digest")
+                        .refusal()
+                        .orElseThrow())
                 .hasMessageContaining("quote that argument")
                 .hasMessageNotContaining("secret");
     }

@@ -61,7 +61,7 @@ final class CronJob {
         Duration delay = options.retryDelay == null ? RETRY_DELAY : options.retryDelay;
         int timeoutExit = Objects.requireNonNullElse(options.timeoutExitCode, TIMED_OUT);
         return new CommandSettings(
-                command().words(), features, Optional.ofNullable(options.timeout), timeoutExit, options.retries, delay);
+                command.guardedWords(), features, Optional.ofNullable(options.timeout), timeoutExit, options.retries, delay);
     }
 
     /** Returns what a run in the given slot needs from the store. */

@@ -2,6 +2,7 @@ package io.github.rollcall.clustercron.check;
 
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.clustercron.command.Invocation;
 import io.github.rollcall.clustercron.command.JobCommand;
 import io.github.rollcall.clustercron.command.RemoteWork;
 import io.github.rollcall.tool.Durations;
@@ -47,7 +48,8 @@ public final class JobCommandCheck {
             list.report("command", Finding.failed(refusal.get()));
             return;
         }
-        list.add("command", () -> of(command.words().get(0), command.path().value()));
+        Invocation invocation = command.invocation();
+        list.add("command", () -> of(invocation.program(), invocation.path().value()));
         if (command.needsShell()) {
             list.report(
                     "command line",

@@ -10,7 +10,6 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.SearchPath;
 import io.github.rollcall.tool.internal.Timeline;
-import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,8 +32,6 @@ public final class CommandRunner {
     private record StoppedRun(RunProcesses processes, long begin) {}
 
     private final CommandSettings settings;
-    private final List<String> command;
-    private final Optional<Slot> slot;
     private final Shutdown shutdown;
     private final Timeline time;
     private final JobOutput output = new JobOutput();
@@ -43,6 +40,7 @@ public final class CommandRunner {
     private volatile OrphanGuard guard = OrphanGuard.none();
     private volatile @Nullable RunProcesses processes;
     private volatile @Nullable ChildProcess child;
+    private Optional<Slot> slot;
     private boolean hasTimedOut;
     private Optional<StoppedRun> stoppedRun = Optional.empty();
 
@@ -54,7 +52,6 @@ public final class CommandRunner {
      */
     public CommandRunner(CommandSettings settings, Optional<Slot> slot, Shutdown shutdown, Timeline time) {
         this.settings = settings;
-        this.command = List.copyOf(settings.words());
         this.slot = slot;
         this.shutdown = shutdown;
         this.time = time;
@@ -63,6 +60,15 @@ public final class CommandRunner {
         shutdown.onRequest(this::stop);
         // This does not take the lock, which start() holds while a hung mount blocks the search for the command.
         shutdown.beforeHalt(() -> signalAll("KILL"));
+    }
+
+    /** Replaces the slot that limits the start and the retries. Call this before {@link #run}, on the same thread. */
+    public void limitTo(Optional<Slot> claimed) {
+        slot = claimed;
+    }
+
+    private Invocation invocation() {
+        return Invocation.of(settings.words(), SearchPath.of(System.getenv()));
     }
 
     private synchronized void stop() {
@@ -104,11 +110,11 @@ public final class CommandRunner {
             log.error(refusal.get());
             return RunResult.notStarted(ExitCode.TEMPORARY);
         }
-        if (command.isEmpty()) {
+        if (settings.words().isEmpty()) {
             return new RunResult(ExitCode.OK, 1, Duration.ZERO, "");
         }
         shutdown.forwardSignals(this::forward, "USR1", "USR2", "CONT");
-        if (preparation.isPresent() && !isProgramMissing()) {
+        if (preparation.isPresent() && invocation().obstacle().isEmpty()) {
             preparation.get().run();
         }
         if (needsGuard()) {
@@ -138,15 +144,6 @@ public final class CommandRunner {
 
     private boolean needsGuard() {
         return settings.has(Feature.EXCLUSIVE) || isService;
-    }
-
-    private boolean isProgramMissing() {
-        try {
-            return SearchPath.of(System.getenv()).candidates(command.get(0)).stream()
-                    .noneMatch(SearchPath::isExecutable);
-        } catch (InvalidPathException notInThisLocale) {
-            return false;
-        }
     }
 
     private RunResult attempts(RunProcesses all, BooleanSupplier mayRetry, long begin) {
@@ -181,10 +178,12 @@ public final class CommandRunner {
             return;
         }
         String attempts = result.attempts() == 1 ? "" : " after " + result.attempts() + " attempts";
-        String hint = exit == 126 || exit == 127
-                ? ": the command, its interpreter or a program that it calls is missing or not executable"
-                : "";
-        log.error("'" + command.get(0) + "' exited with " + exit + attempts + hint);
+        String hint = switch (exit) {
+            case 126, 127 -> ": the command, its interpreter or a program that it calls is missing or not executable";
+            case ClosedPipeGuard.EXIT -> ": " + ClosedPipeGuard.HINT;
+            default -> "";
+        };
+        log.error("'" + invocation().program() + "' exited with " + exit + attempts + hint);
     }
 
     /** Waits for the retry delay. Returns false if there is no retry. */
@@ -225,13 +224,18 @@ public final class CommandRunner {
         ChildProcess process = start(all);
         long attemptBegin = time.nanoTime();
         CompletableFuture<Integer> ended = process.ended();
-        log.info("started", "command", command.get(0), "pid", process.process().pid());
+        log.info(
+                "started",
+                "command",
+                invocation().program(),
+                "pid",
+                process.process().pid());
         if (settings.timeout().isPresent()
                 && !process.endsWithin(settings.timeout().get().minus(time.since(begin)))) {
             stopAfterTimeout(all);
         }
         int exit = ended.join();
-        log.info("ended", "command", command.get(0), "exit", exit, "after", time.since(attemptBegin));
+        log.info("ended", "command", invocation().program(), "exit", exit, "after", time.since(attemptBegin));
         if (hasTimedOut || shutdown.isRequested() || isDeathBySignal(exit)) {
             awaitLeftovers(all, begin);
         }
@@ -247,6 +251,7 @@ public final class CommandRunner {
         if (shutdown.isRequested()) {
             throw new RollcallException(stopped(), "a signal arrived before the command started");
         }
+        List<String> command = invocation().processWords();
         ChildProcess started = settings.has(Feature.KEEP_OUTPUT)
                 ? output.start(command)
                 : ChildProcess.startGroup(command, /* output= */ true);
@@ -257,7 +262,7 @@ public final class CommandRunner {
 
     private void stopAfterTimeout(RunProcesses all) {
         hasTimedOut = true;
-        log.error("'" + command.get(0) + "' timed out after "
+        log.error("'" + invocation().program() + "' timed out after "
                 + Durations.format(settings.timeout().orElseThrow()) + "; stopping it");
         all.signal("TERM");
         killUnlessExiting(all);

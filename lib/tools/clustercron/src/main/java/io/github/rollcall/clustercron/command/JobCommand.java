@@ -7,11 +7,12 @@ import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The command of a job. Several arguments run unchanged. A single argument that names no existing file is a command line. A line of
+ * The command of a job. Several arguments run unchanged, after any leading assignments. A single argument that names no existing file is a command line. A line of
  * plain words runs directly, so that a missing program leaves the slot free. Bash runs any other line, with {@code pipefail}.
  *
  * <p>If a standard stream is closed, the installed clustercron gives the command {@code /dev/null} instead.
@@ -23,9 +24,12 @@ public final class JobCommand {
     /** Matches a character that is special to a shell. An equals sign is special only in the first word. */
     private static final Pattern SPECIAL = Pattern.compile("[|&;<>()`\n$\\\\\"'*?\\[\\]#~{}!]|^[^\\s=]*+=");
 
-    private static final Pattern OPERATOR = Pattern.compile("[|&;<>()`\n]");
-    /** Matches the start of a part that a shell would cut off an argument, as in {@code ?a=1&b=2}, {@code a=1;b=2} and {@code #ops}. */
-    private static final Pattern CUT = Pattern.compile("[^\\s&|<>]&[^\\s&>)]|\\S;[\\w.-]++=|[ \\t]#\\S");
+    /** Matches a line that starts with one of the shell's own commands that can run a job. */
+    private static final Pattern BUILTIN = Pattern.compile("(exec|command|builtin|eval|source|time|[.:])(?=\\s|$)");
+
+    private static final Pattern PIPE = Pattern.compile("(?<!\\|)\\|(?!\\|)");
+    /** Matches an ampersand at which a shell would cut an argument, as in {@code ?a=1&b=2}. The line would then exit with 0. */
+    private static final Pattern CUT = Pattern.compile("[^\\s&|<>]&[^\\s&>)]");
 
     private static final Pattern QUOTED = Pattern.compile("(?s)\\\\.|'[^']*+'|\"(?:\\\\.|[^\"\\\\]++)*+\"");
 
@@ -70,7 +74,23 @@ public final class JobCommand {
         if (line.isEmpty()) {
             return given;
         }
-        return needsShell() ? List.of(BASH, "-o", "pipefail", "-c", line.get()) : split(line.get());
+        return needsShell() ? inBash(line.get()) : split(line.get());
+    }
+
+    /** Returns {@link #words} with the guard that a pipe needs. Without its traps, Bash can replace itself with the job's program. */
+    public List<String> guardedWords() {
+        return line.filter(text -> PIPE.matcher(unquoted(text)).find())
+                .map(text -> inBash(ClosedPipeGuard.around(text)))
+                .orElseGet(this::words);
+    }
+
+    private static List<String> inBash(String script) {
+        return List.of(BASH, "-o", "pipefail", "-c", script);
+    }
+
+    /** Returns the program and the assignments of a command that is not empty. */
+    public Invocation invocation() {
+        return Invocation.of(words(), path);
     }
 
     private static List<String> split(String text) {
@@ -84,7 +104,13 @@ public final class JobCommand {
 
     /** Returns true if the command is a line that Bash runs. */
     public boolean needsShell() {
-        return line.filter(text -> SPECIAL.matcher(text).find()).isPresent();
+        return line.filter(text -> SPECIAL.matcher(text).find() || startsWithBuiltin(text))
+                .isPresent();
+    }
+
+    private boolean startsWithBuiltin(String text) {
+        Matcher builtin = BUILTIN.matcher(text);
+        return builtin.lookingAt() && !path.hasProgram(builtin.group());
     }
 
     /** Returns the reason why no node may start this command, if there is one. It never quotes the line, which may hold a secret. */
@@ -97,19 +123,9 @@ public final class JobCommand {
         if (!needsShell()) {
             return Optional.empty();
         }
-        String[] parts = OPERATOR.split(unquoted(line.orElseThrow()), 2);
-        List<String> first = split(parts[0]);
-        if (parts.length == 2 && !first.isEmpty() && MainProgram.of(first).joinsArguments()) {
-            String program = MainProgram.of(first).name();
-            return refused(
-                    "an operator such as && or > follows " + program + ", and can be meant for " + program
-                            + " or for this node's shell",
-                    "write " + program + " ARGUMENTS 'COMMAND' to pass all of it to " + program
-                            + ", or bash -o pipefail -c 'LINE' to run the rest on this node");
-        }
         if (CUT.matcher(unquoted(line.orElseThrow())).find()) {
             return refused(
-                    "an unquoted &, ; or # seems to be a part of an argument, and bash would cut the argument there",
+                    "an unquoted & seems to be a part of an argument, and bash would cut the argument there",
                     "quote that argument. If the character is meant for the shell, put a space after it");
         }
         return path.hasProgram(BASH)
@@ -143,7 +159,7 @@ public final class JobCommand {
 
     /** Returns one of several arguments that looks like a shell's operator. */
     public Optional<String> operatorArgument() {
-        return given.size() < 2 || MainProgram.of(given).joinsArguments()
+        return given.size() < 2 || MainProgram.of(invocation().command()).joinsArguments()
                 ? Optional.empty()
                 : given.stream()
                         .filter(word -> word.matches("&&|\\|\\|?|[12&]?>>?(/.*)?|2>&1"))
@@ -152,10 +168,6 @@ public final class JobCommand {
 
     /** Returns the work that a command without a shell starts outside the processes of the run. */
     public Optional<RemoteWork> remoteWork() {
-        return isEmpty() ? Optional.empty() : RemoteWork.of(words());
-    }
-
-    public SearchPath path() {
-        return path;
+        return isEmpty() ? Optional.empty() : RemoteWork.of(invocation().command());
     }
 }

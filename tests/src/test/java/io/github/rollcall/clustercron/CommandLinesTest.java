@@ -1,0 +1,104 @@
+package io.github.rollcall.clustercron;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Programs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs commands as people write them in a crontab. The word JOB stands for a program that records its arguments. */
+class CommandLinesTest {
+    private final Workers group = Workers.shared();
+
+    @TempDir
+    Path folder;
+
+    @BeforeEach
+    void writeTheJob() throws IOException {
+        for (String name : new String[] {"job", "job=2"}) {
+            Programs.write(folder.resolve(name), "#!/bin/sh\nprintf '[%s]' \"$MODE\" \"$@\" >" + folder + "/ran\n");
+        }
+    }
+
+    private Run run(String... command) {
+        return Workers.on(group.master(), Moto.shared().url())
+                .args("asg", group.name())
+                .args(Stream.of(command)
+                        .map(word -> word.replace("JOB", folder + "/job"))
+                        .toArray(String[]::new))
+                .run();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JOB", "JOB=2", "job"})
+    void leadingAssignmentsSetVariables(String program) {
+        Run run = run("PATH=" + folder, "MODE=full $HOME", program, "a b", "X=*");
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(folder.resolve("ran")).hasContent("[full $HOME][a b][X=*]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "nice ls -d /tmp/../etc/ssh; JOB",
+                "JOB #nightly",
+                "cd /tmp;LANG=C JOB",
+                "exec JOB",
+                "command JOB",
+                "yes | head -1 >/dev/null || true; JOB",
+                "yes | head -1 || true && JOB",
+                "yes | head -1; JOB",
+                "yes | head -1; echo a | cat | cat && JOB",
+                "first=$(yes | head -1); echo a | JOB",
+                "for n in 1 2; do yes | head -1; done; JOB",
+                "echo fine | grep -q ERROR || JOB",
+                "false | cat || JOB",
+                "seq 200000 | grep 1 >/dev/null && JOB",
+                "(sleep 0.1 | cat) & (sleep 0.5; JOB) & wait",
+                "set -eu; echo a | cat; JOB"
+            })
+    void aLineRuns(String line) {
+        Run run = run(line);
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(folder.resolve("ran")).hasContent("[]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "yes ERROR | grep -q ERROR || JOB",
+                "yes ERROR | cat | grep -q ERROR || JOB",
+                "yes ERROR | grep -q ERROR && JOB; true",
+                "if yes ERROR | grep -q ERROR; then :; else JOB; fi",
+                "yes ERROR | grep -q ERROR && JOB || true",
+                "if yes ERROR | grep -q ERROR; then JOB; else :; fi",
+                "if yes ERROR | grep -q ERROR; then JOB; fi",
+                "! yes ERROR | grep -q ERROR && JOB",
+                "(yes ERROR | grep -q ERROR || JOB); true",
+                "(yes ERROR | grep -q ERROR) || JOB",
+                "yes | head -1; yes ERROR | grep -q ERROR || JOB"
+            })
+    void aClosedPipeNeverChoosesABranch(String line) {
+        Run run = run(line);
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(141);
+        assertThat(run.err()).contains("closed pipe");
+        assertThat(folder.resolve("ran")).doesNotExist();
+    }
+
+    @Test
+    void aFailedDumpFailsItsPipe() {
+        assertThat(run("(exit 3) | gzip >/dev/null && JOB").exit()).isEqualTo(3);
+        assertThat(folder.resolve("ran")).doesNotExist();
+    }
+}
