@@ -41,6 +41,17 @@ check_own_options() {
     fail "Java does not start with ROLLCALL_JAVA_OPTIONS: $problem" 78
 }
 
+# Exits with 69 if a limit on memory would stop a JVM. An installed JBang starts its own JVM with the default sizes.
+check_memory_limit() {
+  adapt_to_memory_limit
+  [ -n "$rollcall_limits" ] || return 0
+  if [ -n "$installed" ]; then
+    require_memory "$java" -XX:ErrorFile=/dev/null -version
+  else
+    require_memory "$java" -XX:ErrorFile=/dev/null -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx64m -version
+  fi
+}
+
 # Prints a script or a command line without the heap sizes. The argument is a pattern that selects the lines.
 without_heap_sizes() {
   sed -E "/$1/s/ -Xm[snx][0-9]+[kmg]//g"

@@ -25,6 +25,39 @@ record_environment() {
   done
 }
 
+# Java exits with 1 in a deleted directory. The first test starts no process.
+require_working_directory() {
+  # shellcheck disable=SC3013 # dash, bash and BusyBox support -ef.
+  [ . -ef "${PWD:-}" ] || PATH=/usr/bin:/bin:${PATH:-} env pwd -P >/dev/null 2>&1 ||
+    fail "the working directory has been deleted: change to an existing directory" 69
+}
+
+# Sets rollcall_limits to a Java option if ulimit -v or ulimit -d is set. By default, Java reserves 1 GiB for classes,
+# and glibc reserves 64 MiB for each thread. Call it after record_environment, so that a tool's command does not get the variable.
+adapt_to_memory_limit() {
+  rollcall_limits=
+  [ -r /proc/self/limits ] || return 0
+  while read -r rollcall_line; do
+    case $rollcall_line in
+      'Max address space'*unlimited*unlimited* | 'Max data size'*unlimited*unlimited*) ;;
+      'Max address space'* | 'Max data size'*) rollcall_limits=-XX:CompressedClassSpaceSize=128m ;;
+    esac
+  done </proc/self/limits
+  [ -z "$rollcall_limits" ] || export MALLOC_ARENA_MAX=1
+}
+
+# Runs a command that prints Java's version, with 128 MiB less than the limits. Java also exits with 1 if it reaches a limit later.
+require_memory() {
+  rollcall_problem=$(
+    for rollcall_kind in -v -d; do
+      # shellcheck disable=SC3045 # dash, bash and BusyBox support these limits.
+      rollcall_size=$(ulimit "$rollcall_kind") && [ "$rollcall_size" != unlimited ] &&
+        ulimit -S "$rollcall_kind" $((rollcall_size > 196608 ? rollcall_size - 131072 : 65536))
+    done 2>&1
+    "$@" 2>&1 </dev/null
+  ) || fail "the limit on memory is too low for Java: raise ulimit -v and -d, or LimitAS= and LimitDATA=: $rollcall_problem" 69
+}
+
 # Sets rollcall_options to the user's options for the tool's JVM. A collector among them replaces the serial collector.
 read_own_options() {
   rollcall_options=${ROLLCALL_JAVA_OPTIONS:-}

@@ -9,6 +9,7 @@ fail() {
 
 # @FUNCTIONS@
 
+require_working_directory
 self=@SELF@
 here=${self%/bin/*}/lib
 case $here in *:*) fail "$here: move it to a folder without colons" 78 ;; esac
@@ -46,10 +47,13 @@ read_own_options
 rollcall_heap=
 fit_heap @HEAP@
 start_java() {
+  # Java's crash report would show the tool's arguments to all users.
   # shellcheck disable=SC2086 # The user's options are split at white space.
-  exec "$java" @OPTIONS@ $rollcall_heap $rollcall_options -cp "$jars" "$@"
+  exec "$java" -XX:ErrorFile=/dev/null @OPTIONS@ $rollcall_limits $rollcall_heap $rollcall_options -cp "$jars" "$@"
 }
+adapt_to_memory_limit
 if [ -n "$rollcall_options" ] && ! problem=$(start_java -version 2>&1 </dev/null); then
   fail "Java does not start with ROLLCALL_JAVA_OPTIONS: $problem" 78
 fi
+[ -z "$rollcall_limits" ] || require_memory start_java -version
 start_java @MAIN@ "$@"
