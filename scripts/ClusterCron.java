@@ -16,6 +16,7 @@ import io.github.rollcall.clustercron.JobCommands.HistoryFormat;
 import io.github.rollcall.clustercron.JobCommands.ListFormat;
 import io.github.rollcall.clustercron.JobStorage;
 import io.github.rollcall.clustercron.StoreOptions;
+import io.github.rollcall.clustercron.TimerJob;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.loadbalancer.MemberHealth;
@@ -39,7 +40,7 @@ import software.amazon.awssdk.services.s3.S3Client;
         header = "Runs a cron job on one healthy node of a load balancer or Auto Scaling group.",
         customSynopsis = {
             "clustercron [OPTIONS] elb|alb|nlb|asg NAME [COMMAND...]",
-            "       clustercron jobs|history|pause|resume|forget [OPTIONS] [JOB]"
+            "       clustercron jobs|history|run|pause|resume|forget [OPTIONS] [JOB]"
         },
         description = {
             "%nStart it from the same crontab on every node. The master, which is the first healthy node in alphabetical"
@@ -55,7 +56,7 @@ import software.amazon.awssdk.services.s3.S3Client;
             "124:COMMAND timed out; see --timeout-exit-code",
             "1:not this node's turn: it is not the master, the slot is taken, an earlier run is going, or the job is paused; see --skip-exit-code",
             "64, 65:invalid option; malformed clustercron.ini",
-            "69, 75:AWS, etcd or the metadata service is unreachable; throttled or too late",
+            "69, 75:AWS, etcd or the metadata service is unreachable; throttled or too late; --now for a paused or locked job",
             "70:internal error",
             "77, 78:access denied; no such load balancer, group or bucket, invalid configuration, or lost output",
             "143, 130, 129:a signal arrived before COMMAND started; see --stop-exit-code"
@@ -124,7 +125,7 @@ class ClusterCron extends Tool {
 
     @Override
     public Tool commandFor(String... args) {
-        List<String> names = List.of("jobs", "history", "pause", "resume", "forget");
+        List<String> names = List.of("jobs", "history", "run", "pause", "resume", "forget");
         return CronOptions.namesSubcommand(ClusterCron::new, names, args) ? new Control() : this;
     }
 
@@ -160,7 +161,7 @@ class ClusterCron extends Tool {
     /** The subcommands have their own root, so that the start of a job does not pay for them. */
     @Command(
             name = "clustercron",
-            subcommands = {Jobs.class, History.class, Pause.class, Resume.class, Forget.class})
+            subcommands = {Jobs.class, History.class, Run.class, Pause.class, Resume.class, Forget.class})
     static class Control extends Tool {
         @Override
         public Integer call() {
@@ -212,6 +213,27 @@ class ClusterCron extends Tool {
     }
 
     @Command(
+            name = "run",
+            header = "Runs a job of the timer on this node now, with the settings of its unit. It takes no slot.",
+            footer = "  clustercron run report",
+            exitCodeList = {
+                "COMMAND's:the job ran",
+                "64:invalid option",
+                "69, 75:the store is unreachable; the job is paused or locked",
+                "70:internal error",
+                "77, 78:not root, or access denied; no such unit, or invalid configuration"
+            })
+    static class Run extends Tool {
+        @Parameters(paramLabel = "JOB", description = "The name in clustercron@JOB.")
+        private String job;
+
+        @Override
+        public Integer call() {
+            return TimerJob.run(job, stopOnSignals());
+        }
+    }
+
+    @Command(
             name = "pause",
             header = "Stops all nodes from starting a job. A run that is going continues.",
             description = "%nUse the job's --store or etcd variables.%n")
@@ -219,9 +241,12 @@ class ClusterCron extends Tool {
         @Option(names = "--new", description = "Accept a job that has not run in this store yet.")
         private boolean isNew;
 
+        @Option(names = "--reason", paramLabel = "TEXT", description = "Record why. 'clustercron jobs' shows it.")
+        private String reason;
+
         @Override
         int run(JobCommands commands) {
-            return isNew ? commands.pauseNew(job) : commands.pause(job);
+            return isNew ? commands.pauseNew(job, reason, environment()) : commands.pause(job, reason, environment());
         }
     }
 
@@ -280,7 +305,7 @@ class ClusterCron extends Tool {
 
 // These options make the JVM start faster and use less memory. See docs/java.md#the-options-in-the-scripts.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms16m -Xmn12m -Xmx64m
-//RUNTIME_OPTIONS -XX:-MaxFDLimit -XX:-UsePerfData
+//RUNTIME_OPTIONS -XX:-MaxFDLimit -XX:-UsePerfData -XX:ErrorFile=/dev/null
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC

@@ -83,7 +83,7 @@ class CronJobTest {
         CronJob job = job(flag + " --job=a elb web true");
 
         assertThat(job.commandSettings().features()).containsExactly(feature);
-        assertThat(job.plan(Optional.empty()).isExclusive()).isEqualTo(feature == Feature.EXCLUSIVE);
+        assertThat(job.plan(START).isExclusive()).isEqualTo(feature == Feature.EXCLUSIVE);
     }
 
     @Test
@@ -91,27 +91,25 @@ class CronJobTest {
         CronJob job = job("--job=a --slot=1d elb web report b");
         Optional<Slot> slot = job.slotAt(START);
 
-        JobPlan plan = job.plan(slot);
+        JobPlan plan = job.plan(START);
 
         assertThat(plan.job()).isEqualTo("a");
         assertThat(plan.slot()).isPresent().isEqualTo(slot);
         assertThat(plan.command())
                 .isPresent()
-                .isEqualTo(job("--job=a --slot=1mo elb web report b").plan(slot).command())
+                .isEqualTo(
+                        job("--job=a --slot=1mo elb web report b").plan(START).command())
                 .isNotEqualTo(
-                        job("--job=a --slot=1d elb web report c").plan(slot).command());
-        assertThat(job("--job=a --slot=1d elb web").plan(slot).command()).isEmpty();
+                        job("--job=a --slot=1d elb web report c").plan(START).command());
+        assertThat(job("--job=a --slot=1d elb web").plan(START).command()).isEmpty();
     }
 
     @Test
     void aRunWithoutExpectEveryKeepsTheStoredExpectation() {
-        assertThat(job("--job=a elb web true")
-                        .plan(Optional.empty())
-                        .recording()
-                        .expectation())
+        assertThat(job("--job=a elb web true").plan(START).recording().expectation())
                 .isEqualTo(new Expectation.Unchanged());
         assertThat(job("--job=a --expect-every=PT2H elb web true")
-                        .plan(Optional.empty())
+                        .plan(START)
                         .recording()
                         .expectation())
                 .isEqualTo(new Expectation.Every(Duration.ofHours(2)));

@@ -32,8 +32,9 @@ class JobHistoryTest extends JobScene {
         assertThat(healthy.exit()).isZero();
         assertThat(healthy.err()).isEmpty();
         assertThat(healthy.out())
-                .matches("JOB +LAST RUN +NODE +RESULT +LAST SUCCESS +STATE\nreport +%s +%s +exit 0 +%1$s +ok\n"
-                        .formatted(TIME, master));
+                .matches(
+                        "JOB +LAST RUN +NODE +RESULT +LAST SUCCESS +STATE +SLOT +RUN AGE +SUCCESS AGE +PAUSED\nreport +%s +%s +exit 0 +%1$s +ok +- +\\d+[sm] +\\d+[sm] +-\n"
+                                .formatted(TIME, master));
         JsonElement success = onlyJob().get("lastSuccess");
 
         Run failed = job("--job report", "exit 3").run();
@@ -44,8 +45,9 @@ class JobHistoryTest extends JobScene {
         assertThat(state()).isEqualTo("failed");
         assertThat(onlyJob().get("lastSuccess")).isEqualTo(success);
         assertThat(control("history", "report").out())
-                .matches("STARTED +NODE +DURATION +ATTEMPTS +EXIT +STATE\n%s +%s +\\S+s +1 +3 +failed\n.* 0 +ok\n"
-                        .formatted(TIME, master));
+                .matches(
+                        "STARTED +NODE +DURATION +ATTEMPTS +EXIT +STATE +MANUAL\n%s +%s +\\S+s +1 +3 +failed +-\n.* 0 +ok +-\n"
+                                .formatted(TIME, master));
     }
 
     @Test

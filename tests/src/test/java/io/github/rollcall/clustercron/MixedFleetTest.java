@@ -6,10 +6,14 @@ import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Nodes of the previous release and of this build share a store. */
@@ -33,47 +37,72 @@ class MixedFleetTest extends StoreScene {
 
     @ParameterizedTest
     @EnumSource
-    void aNameFromTheListKeepsTheSlotsAndTheHistoryOfAJobThatHadNone(Store store) {
-        String slot = "--slot 438000h";
-        assertThat(job(previous(store), group.master(), slot, "true").run().exit())
+    void eachVersionReadsTheHistoryAndThePauseOfTheOther(Store store) {
+        assertThat(job(previous(store), group.master(), ONCE, "true").run().exit())
                 .isZero();
-        String name = current(store).args("jobs").run().out().replaceFirst("(?s).*\n(true-\\w+).*", "$1");
-
-        assertThat(job(current(store), group.master(), slot + " --job " + name, "true")
+        assertThat(job(current(store), group.other(), "--now " + ONCE, "true")
                         .run()
                         .exit())
-                .as("the slot is taken")
+                .isZero();
+        current(store).args("pause", "report", "--reason", "repair").run();
+
+        assertThat(previous(store).args("history", "report").run().out()).hasLineCount(3);
+        assertThat(previous(store).args("jobs").run().out()).containsPattern("report .* paused");
+
+        previous(store).args("resume", "report").run();
+        assertThat(job(previous(store), group.master(), "--job report", "false")
+                        .run()
+                        .exit())
                 .isOne();
-        assertThat(job(current(store), group.master(), "--job " + name, "true")
-                        .run()
-                        .exit())
-                .isZero();
+        previous(store).args("pause", "report").run();
 
-        assertThat(previous(store).args("history", name).run().out()).hasLineCount(3);
+        assertThat(current(store).args("history", "report").run().out()).hasLineCount(4);
+        assertThat(current(store).args("jobs").run().out()).containsPattern("exit 1 .* paused .* by \\S+ at 2");
+    }
+
+    /** The slot began in 1970 and ends in 30 minutes, and a run took it a whole slot ago. One of the two zones is always on DST. */
+    @ParameterizedTest
+    @EnumSource
+    void aStartThatDaylightSavingTimeHasMovedTakesTheNextSlotOnce(Store store) throws IOException {
+        Instant now = Instant.now();
+        String zone =
+                ZoneId.of("Europe/London").getRules().isDaylightSavings(now) ? "Europe/London" : "Australia/Sydney";
+        String options = "--job report --grace none --slot " + (now.getEpochSecond() / 60 + 30) + "m";
+        String claim = "{\"instance\":\"i-1\",\"started\":\"1969-12-31T00:00:00Z\"}";
         if (store == Store.S3) {
-            String key = "cron/jobs/" + name + "/status";
-            assertThat(S3StoreTest.S3
-                            .getObjectAsBytes(r -> r.bucket(bucket).key(key))
-                            .asUtf8String())
-                    .doesNotContain("expires");
+            S3StoreTest.S3.putObject(
+                    request -> request.bucket(bucket).key("cron/slots/report/" + Instant.EPOCH),
+                    RequestBody.fromString(claim));
         } else {
             try (var connection = etcd.connect()) {
-                assertThat(connection
-                                .get("/clustercron/.jobs/" + name + "/status")
-                                .orElseThrow()
-                                .lease())
-                        .isZero();
+                connection
+                        .transaction()
+                        .put("/clustercron/report/" + Instant.EPOCH, claim)
+                        .commit();
             }
         }
+
+        List<Integer> exits = Stream.of(previous(store), current(store), current(store))
+                .map(tool -> job(tool.env("TZ", zone), group.master(), options, "sh", "-c", "echo >>ran")
+                        .run()
+                        .exit())
+                .toList();
+
+        assertThat(exits).containsExactly(1, 0, 1);
+        assertThat(lines("ran")).hasSize(1);
     }
 
     @Test
-    void thePreviousReleaseIgnoresTheLockInS3() throws IOException {
+    void thePreviousReleaseRespectsTheLockInS3() throws IOException {
         Run running = startLongJob(current(Store.S3), "--job report --no-overlap --keep-output");
 
         Run jobs = previous(Store.S3).args("jobs").run();
         assertThat(jobs.out()).containsPattern("report .* running").hasLineCount(2);
         assertThat(jobs.err()).isEmpty();
+        assertThat(job(previous(Store.S3), group.master(), "--job report --no-overlap", "true")
+                        .run()
+                        .exit())
+                .isOne();
         assertThat(job(previous(Store.S3), group.master(), "--job other", "true")
                         .run()
                         .exit())

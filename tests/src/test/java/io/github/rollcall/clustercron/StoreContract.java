@@ -134,6 +134,62 @@ abstract class StoreContract {
     }
 
     @Test
+    void aChangedZoneDoesNotRepeatTheSlotWithAnotherCommand() {
+        assertThat(job(ONCE, "true").exit()).isZero();
+
+        assertThat(job(ONCE + " --time-zone Asia/Tokyo", "exit 7").exit()).isOne();
+    }
+
+    @Test
+    void aManualRunNeedsNeitherTheMasterNorTheSlot() {
+        InProcess manual = tool(group.other(), "--now " + ONCE, "sh", "-c", "exit 7");
+
+        assertThat(manual.run().exit()).isEqualTo(7);
+        assertThat(job(ONCE, "true").exit()).as("the slot is free").isZero();
+        assertThat(manual.run().exit()).as("the slot is taken").isEqualTo(7);
+
+        assertThat(control("history", "report").out().lines().skip(1).map(row -> row.replaceFirst(".* ", "")))
+                .containsExactly("yes", "-", "yes");
+        assertThat(control("history", "report", "--json").out()).contains("\"manual\": true", "\"manual\": false");
+    }
+
+    @Test
+    void aManualRunFailsIfTheJobIsLockedOrPaused() {
+        InProcess manual = tool(group.other(), "--now --no-overlap --skip-exit-code 0 " + ONCE, "true");
+        JobStore.Lock lock = store().lock(RunIdentity.create("report", "i-1"));
+        assertThat(lock.acquire()).isTrue();
+        Run locked = manual.run();
+        lock.release();
+        control("pause", "--new", "report");
+        Run paused = manual.run();
+
+        assertThat(List.of(locked.exit(), paused.exit())).containsOnly(75);
+        assertThat(locked.err()).contains("an earlier run is still going");
+        assertThat(paused.err()).contains("the job is paused");
+        control("resume", "report");
+        assertThat(manual.run().exit()).isZero();
+    }
+
+    @Test
+    void theListShowsTheSlotTheAgesAndThePause() {
+        assertThat(control("jobs", "--json").err()).contains("no job is recorded");
+        job(ONCE, "true");
+
+        assertThat(control("pause", "report", "--reason", "moving\nthe database")
+                        .exit())
+                .isZero();
+        assertThat(control("pause", "report", "--reason", "another").err()).contains("already paused");
+
+        assertThat(control("jobs").out())
+                .containsPattern("paused +18250d +\\d+[sm] +\\d+[sm] +by \\S+ at 2\\S+Z: moving.+the database\n")
+                .hasLineCount(2);
+        assertThat(control("jobs", "--json").out())
+                .contains("\"slot\": \"18250d\"", "\"reason\": \"moving\\nthe database\"")
+                .containsPattern("\"lastRunAgeSeconds\": \\d")
+                .containsPattern("\"lastSuccessAgeSeconds\": \\d");
+    }
+
+    @Test
     void aRunThatTimedOutCountsAsTheGivenExitCode() {
         String options = "--job report --timeout-exit-code 99 --timeout ";
         assertThat(job(options + "1h", "true").exit()).isZero();

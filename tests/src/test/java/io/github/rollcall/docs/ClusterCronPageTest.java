@@ -79,7 +79,7 @@ class ClusterCronPageTest {
         try (Console console = new Console()) {
             console.loadBalancers();
             console.register(console.self());
-            console.run("clustercron --job report elb web true");
+            console.run("clustercron --job report --slot 1h elb web true");
             console.play(Page.named("clustercron.md").block("$ ./jbang clustercron jobs"));
         }
     }

@@ -12,6 +12,7 @@ import io.github.rollcall.clustercron.history.JobStatus;
 import io.github.rollcall.clustercron.history.Recording;
 import io.github.rollcall.clustercron.history.RunRecord;
 import io.github.rollcall.clustercron.history.SlotRun;
+import io.github.rollcall.clustercron.history.Trigger;
 import io.github.rollcall.clustercron.slot.RetryWindow;
 import io.github.rollcall.clustercron.slot.Slot;
 import io.github.rollcall.clustercron.slot.SlotLength;
@@ -52,7 +53,7 @@ class RunRulesTest {
             "JobStore.isPaused",
             () -> false,
             "JobStore.job",
-            () -> new Job("report", Optional.empty(), false, Set.of()),
+            () -> new Job("report", Optional.empty(), Optional.empty(), Set.of()),
             "Lock.acquire",
             () -> true,
             "Lock.isHeld",
@@ -89,8 +90,9 @@ class RunRulesTest {
     }
 
     private Optional<RunResult> run(Function<BooleanSupplier, RunResult> command) {
-        Recording recording = new Recording(new Expectation.Unchanged(), Optional.empty());
-        JobPlan plan = new JobPlan("report", plannedSlot, true, recording, Optional.of("digest"));
+        Recording recording = new Recording(
+                new Expectation.Unchanged(), Optional.empty(), Trigger.SCHEDULE, Optional.of(SlotLength.parse("1h")));
+        JobPlan plan = new JobPlan("report", plannedSlot, true, recording, Optional.of("digest"), Optional.empty());
         return new CoordinatedRun(scripted(JobStore.class), plan, "i-1", window, shutdown, host).run(turn, mayRetry -> {
             requests.add("command");
             return command.apply(mayRetry);
@@ -302,8 +304,9 @@ class RunRulesTest {
     @CsvSource({"digest, false", "another command, true"})
     void aChangedSlotDoesNotRunTheSameCommandAgain(String command, boolean runs) {
         Slot day = Slot.at(host.instant(), "report", SlotLength.parse("1d"), ZoneOffset.UTC);
-        RunRecord earlier = new RunRecord("a", "i-2", host.instant(), null);
-        JobStatus status = JobStatus.before(earlier).withSlot(SlotRun.of(command, host.instant(), day), earlier);
+        RunRecord earlier = new RunRecord("a", "i-2", host.instant(), null, false);
+        JobStatus status = JobStatus.before(earlier)
+                .withSlot(SlotRun.of(command, host.instant(), day, SlotLength.parse("1d")), earlier);
         responses.put("Recorder.readStatus", () -> Optional.of(status));
         assertThat(run().isPresent()).isEqualTo(runs);
         assertThat(requests).contains("Claim.take").doesNotContain("Claim.release");

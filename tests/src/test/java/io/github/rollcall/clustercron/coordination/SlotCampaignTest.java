@@ -12,6 +12,7 @@ import io.github.rollcall.clustercron.coordination.CoordinatedRun.Turn;
 import io.github.rollcall.clustercron.history.Expectation;
 import io.github.rollcall.clustercron.history.Recording;
 import io.github.rollcall.clustercron.history.RunIdentity;
+import io.github.rollcall.clustercron.history.Trigger;
 import io.github.rollcall.clustercron.slot.Slot;
 import io.github.rollcall.clustercron.slot.SlotLength;
 import io.github.rollcall.clustercron.store.EtcdJobStore;
@@ -162,8 +163,13 @@ class SlotCampaignTest {
                     job,
                     Optional.of(slot),
                     false,
-                    new Recording(new Expectation.Unchanged(), Optional.empty()),
-                    Optional.of("digest"));
+                    new Recording(
+                            new Expectation.Unchanged(),
+                            Optional.empty(),
+                            Trigger.SCHEDULE,
+                            Optional.of(new SlotLength.Fixed(slot.span().length()))),
+                    Optional.of("digest"),
+                    Optional.empty());
             JobStore observed = observed(JobStore.class, store, node);
             node.host.start("job", () -> {
                 Optional<RunResult> result = new CoordinatedRun(

@@ -14,9 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How the state of a job follows from its runs. */
 class JobStateTest {
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
+    private static final Optional<Pause> PAUSED = Optional.of(Pause.parse("malformed"));
 
     private static RunRecord run(String id) {
-        return new RunRecord(id, "i-1", NOON, null);
+        return new RunRecord(id, "i-1", NOON, null, false);
     }
 
     private static RunRecord ended(String id, int exit) {
@@ -41,7 +42,8 @@ class JobStateTest {
         JobStatus status =
                 JobStatus.before(run).withStart(run).withEnd(run).with(new Expectation.Every(Duration.ofHours(1)));
 
-        Job job = new Job("report", Optional.of(status), isPaused, Set.of(isAlive ? "a" : "other"));
+        Job job = new Job(
+                "report", Optional.of(status), isPaused ? PAUSED : Optional.empty(), Set.of(isAlive ? "a" : "other"));
 
         assertThat(job.state(NOON.plus(Duration.ofMinutes(minutesLater)))).isEqualTo(expected);
     }
@@ -75,10 +77,11 @@ class JobStateTest {
         JobStatus failed = JobStatus.before(run("a")).withStart(run("a")).withEnd(ended("a", 3));
         assertThat(failed.lastSuccess()).isNull();
         assertThat(failed.withStart(run("b")).unfinished()).isEmpty();
-        assertThat(new Job("report", Optional.of(failed), false, Set.of()).exists())
+        assertThat(new Job("report", Optional.of(failed), Optional.empty(), Set.of()).exists())
                 .isTrue();
-        assertThat(new Job("report", Optional.empty(), true, Set.of()).exists()).isTrue();
-        assertThat(new Job("report", Optional.empty(), false, Set.of()).exists())
+        assertThat(new Job("report", Optional.empty(), PAUSED, Set.of()).exists())
+                .isTrue();
+        assertThat(new Job("report", Optional.empty(), Optional.empty(), Set.of()).exists())
                 .isFalse();
     }
 }

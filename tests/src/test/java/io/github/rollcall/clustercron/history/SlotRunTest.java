@@ -7,6 +7,7 @@ import io.github.rollcall.clustercron.slot.Slot;
 import io.github.rollcall.clustercron.slot.SlotLength;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SlotRunTest {
     private static SlotRun at(String time, String slot) {
         Instant start = Instant.parse("2026-12-" + time + "Z");
-        return SlotRun.of("digest", start, Slot.at(start, "report", SlotLength.parse(slot), ZoneOffset.UTC));
+        return SlotRun.of(
+                "digest",
+                start,
+                Slot.at(start, "report", SlotLength.parse(slot), ZoneOffset.UTC),
+                SlotLength.parse(slot));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -35,10 +40,34 @@ class SlotRunTest {
         assertThat(at(second, newSlot).repeats(at(first, oldSlot))).isEqualTo(isRepeated);
     }
 
+    /** March is one hour shorter in Berlin than in UTC. */
+    @ParameterizedTest
+    @CsvSource({"1mo, 1mo, true", "1d, 1d, true", "1d, 24h, true", "1d, 1mo, false"})
+    void anotherCommandIsSkippedOnlyIfTheLengthIsUnchanged(String before, String after, boolean isRepeated) {
+        SlotRun earlier = inMarch("old", before, "UTC");
+
+        assertThat(inMarch("new", after, "Europe/Berlin").repeats(earlier)).isEqualTo(isRepeated);
+    }
+
+    @Test
+    void aRecordWithoutTheOptionIsComparedByItsSlot() {
+        SlotRun known = inMarch("old", "1d", "UTC");
+        SlotRun earlier = new SlotRun("old", known.started(), known.begin(), known.end(), null);
+
+        assertThat(inMarch("new", "1d", "Europe/Berlin").repeats(earlier)).isTrue();
+        assertThat(inMarch("new", "1h", "Europe/Berlin").repeats(earlier)).isFalse();
+    }
+
+    private static SlotRun inMarch(String command, String slot, String zone) {
+        Instant start = Instant.parse("2027-03-10T06:00:00Z");
+        SlotLength length = SlotLength.parse(slot);
+        return SlotRun.of(command, start, Slot.at(start, "report", length, ZoneId.of(zone)), length);
+    }
+
     @Test
     void aCommandThatCouldNotStartHasNotRun() {
         SlotRun slot = at("10T06:00:00", "1d");
-        RunRecord run = new RunRecord("a", "i-1", slot.started(), null);
+        RunRecord run = new RunRecord("a", "i-1", slot.started(), null, false);
         JobStatus started = JobStatus.before(run).withStart(run).withSlot(slot, run);
 
         assertThat(started.lastSlotRun()).isEqualTo(slot);
@@ -50,7 +79,7 @@ class SlotRunTest {
     void theEndOfAnOlderRunKeepsTheNoteOfANewerOne() {
         SlotRun older = at("10T06:00:00", "1h");
         SlotRun newer = at("10T07:00:00", "1h");
-        RunRecord run = new RunRecord("a", "i-1", older.started(), null);
+        RunRecord run = new RunRecord("a", "i-1", older.started(), null, false);
         assertThat(JobStatus.before(run)
                         .withSlot(newer, run)
                         .withSlot(older, run)

@@ -3,6 +3,7 @@ package io.github.rollcall.install.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,11 +14,6 @@ import software.amazon.awssdk.services.s3.S3Client;
 class ManualRunRunbookTest extends RunbookScene {
     private static final String SCHEDULE = "/etc/systemd/system/clustercron@report.timer.d/test.conf";
     private static final String JOB = "#!/bin/sh\necho \"$HOME $PWD\" >> /run/runs\ntest -e /run/repaired\n";
-
-    /** Deletes the newest claim of the job. */
-    private interface ClaimRemoval {
-        void run() throws IOException;
-    }
 
     private Guest guest;
     private Runbook runbook;
@@ -34,20 +30,11 @@ class ManualRunRunbookTest extends RunbookScene {
 
     @Test
     void withS3() throws IOException {
-        GuideScene.assumeAwsCli();
         moto.client(S3Client.builder()).createBucket(r -> r.bucket("jobs"));
-        String history = setUpAndFail("s3://jobs/cron");
-        String list = runbook.with("BUCKET", "jobs").with("PREFIX", "cron").next("aws s3 ls");
-        String delete = runbook.next("aws s3 rm");
+        repeatTheJob(setUpAndFail("s3://jobs/cron"));
 
-        repeatTheJob(
-                history,
-                () -> onWorkstation(
-                        delete.replace("KEY", onWorkstation(list).strip().replaceFirst("(?s).* ", ""))));
-
-        runbook.assertFollowed("etcdctl ");
         // A node checks for a pause only if the slot is free.
-        onWorkstation(delete.replace("KEY", onWorkstation(list).strip().replaceFirst("(?s).* ", "")));
+        guest.sh("sed -i 's/--slot 438000h//' /etc/default/clustercron-report");
         theRunbookExplainsWhyAPausedJobDidNotRun();
         aPauseWithTheUnitsSettingsStopsTheJob();
     }
@@ -73,8 +60,44 @@ class ManualRunRunbookTest extends RunbookScene {
                 .isEqualTo("124\n");
         assertThat(sleepers(3602)).isZero();
 
+        define("grep", "", "yes ERROR | grep -q ERROR || touch /run/wrong");
+        assertThat(guest.run("systemctl start clustercron@grep").exit()).isOne();
+        guest.sh("test ! -e /run/wrong");
+
+        aManualRunHasTheSettingsOfTheUnit();
         aStopEndsEveryProcess();
         aCopyThatSplitsTheLineIsRefusedUntilItHasBraces();
+    }
+
+    private void aManualRunHasTheSettingsOfTheUnit() {
+        define("own", "", "echo \"$(id -un) $PWD $(nice) $(cat /run/prepared)\"; exit 7");
+        guest.sh("""
+                cd /etc/systemd/system; mkdir clustercron@own.service.d
+                cat > clustercron@own.service.d/own.conf <<'EOF'
+                [Service]
+                User=daemon
+                WorkingDirectory=/usr
+                Nice=5
+                ExecStartPre=+/bin/sh -c 'echo "a  b" > /run/prepared'
+                EOF
+                systemctl daemon-reload
+                """);
+        Run own = guest.run("clustercron run own");
+        assertThat(own.exit()).as("%s", own).isEqualTo(7);
+        assertThat(own.out()).isEqualTo("daemon /usr 5 a  b\n");
+
+        Run missing = guest.run("clustercron run missing");
+        assertThat(missing.exit()).isEqualTo(78);
+        assertThat(missing.err()).contains("--now");
+
+        define("long", "", "sleep 3605");
+        guest.sh("setsid -f sh -c 'clustercron run long & echo $! > /run/pid; wait $!; echo $? > /run/exit'"
+                + " > /dev/null 2>&1");
+        guest.eventually("the job runs", () -> sleepers(3605) == 1);
+        guest.sh("kill $(cat /run/pid)");
+        guest.eventually(
+                "the command exits", () -> guest.run("cat /run/exit").out().equals("143\n"));
+        assertThat(sleepers(3605)).isZero();
     }
 
     private void aStopEndsEveryProcess() {
@@ -127,46 +150,31 @@ class ManualRunRunbookTest extends RunbookScene {
     void withEtcd() throws IOException {
         EtcdServer etcd = closedAfterwards(EtcdServer.start());
         vpc.expose(etcd.url(), 2379);
-        String history = setUpAndFail("etcd");
-        String endpoint = "ETCDCTL_ENDPOINTS=" + etcd.url() + " ";
-        String list = endpoint + runbook.next("etcdctl get");
-        String delete = endpoint + runbook.next("etcdctl del");
-
-        repeatTheJob(
-                history,
-                () -> onWorkstation(delete.replace(
-                        "KEY", onWorkstation(list).lines().findFirst().orElseThrow())));
-
-        runbook.assertFollowed("aws ");
+        repeatTheJob(setUpAndFail("etcd"));
     }
 
-    /** Lets a scheduled run fail, and returns the command that shows the history. All runs of the test are in one slot. */
+    /** Lets a scheduled run fail, and returns the command that shows the history. Its slot is over before the next run. */
     private String setUpAndFail(String store) throws IOException {
         String etcd = "ETCDCTL_ENDPOINTS=http://etcd.example.com:2379";
         new Guide("../clustercron.md")
                 .with("s3://BUCKET/PREFIX", store + "\n" + etcd)
-                .with("--slot 1h", "--slot 438000h --aws-timeout 30s")
+                .with("--slot 1h", "--slot 2s --aws-timeout 30s")
                 .run(guest, "cat > /etc/default/clustercron-report");
         fireTheTimer();
-        String history = etcd + " " + runbook.next("clustercron history") + " --store " + store;
-        assertThat(states(history)).containsExactly("failed");
+        guest.sh("sed -i 's/--slot 2s/--slot 438000h/' /etc/default/clustercron-report");
+        String history = etcd + " clustercron history report --store " + store;
+        assertThat(states(history)).containsExactly("failed -");
         return history;
     }
 
-    private void repeatTheJob(String history, ClaimRemoval removal) throws IOException {
-        guest.sh("touch /run/repaired");
-        removal.run();
-        guest.sh(runbook.next("systemctl start"));
-        assertThat(states(history)).containsExactlyInAnyOrder("failed", "ok");
+    private void repeatTheJob(String history) {
+        String run = runbook.next("clustercron run");
+        assertThat(guest.run(run).exit()).as("the job's exit code").isOne();
+        guest.sh("touch /run/repaired; " + run);
 
         fireTheTimer();
-        assertThat(guest.sh("cat /run/runs")).as("runs without the last step").hasLineCount(2);
-
-        runbook.says("delete its claim as in step 2");
-        removal.run();
-        fireTheTimer();
-        assertThat(guest.sh("cat /run/runs").lines()).hasSize(3).containsOnly("/root /root");
-        assertThat(states(history)).containsExactlyInAnyOrder("failed", "ok", "ok");
+        assertThat(guest.sh("cat /run/runs").lines()).hasSize(4).containsOnly("/root /root");
+        assertThat(states(history)).containsExactly("ok -", "ok yes", "failed yes", "failed -");
     }
 
     private void theRunbookExplainsWhyAPausedJobDidNotRun() throws IOException {
@@ -177,6 +185,7 @@ class ManualRunRunbookTest extends RunbookScene {
         fireTheTimer();
 
         assertThat(guest.sh(search.next("clustercron jobs") + store)).containsPattern("report .* i-.* paused");
+        assertThat(guest.run("clustercron run report").exit()).isEqualTo(75);
         String journal = search.next("journalctl");
         guest.eventually("the journal has the reason", () -> guest.sh(journal).contains("the job is paused"));
         guest.sh(pausing.next("clustercron resume"));
@@ -211,7 +220,7 @@ class ManualRunRunbookTest extends RunbookScene {
         return guest.sh(history)
                 .lines()
                 .skip(1)
-                .map(line -> line.replaceFirst(".* ", ""))
+                .map(line -> line.replaceFirst(".* (\\S+) +(\\S+)$", "$1 $2"))
                 .toList();
     }
 }

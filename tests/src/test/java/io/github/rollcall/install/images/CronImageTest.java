@@ -63,7 +63,7 @@ class CronImageTest {
 
             assertThat(run.out()).isEqualTo("done\n");
             assertThat(run.err()).doesNotContain("will not be stopped", "not found");
-            assertThat(succeeds(tool.args("jobs").start()).out()).containsPattern("report .* exit 0 .* ok\n");
+            assertThat(succeeds(tool.args("jobs").start()).out()).containsPattern("report .* exit 0 .* ok ");
         }
     }
 

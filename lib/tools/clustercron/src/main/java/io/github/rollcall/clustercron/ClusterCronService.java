@@ -50,6 +50,8 @@ public final class ClusterCronService {
     /** A master that has waited longer than this for the store checks that it is still in service. */
     private static final Duration ELECTION_VALID_FOR = Duration.ofMinutes(1);
 
+    private static final String UNKNOWN_INSTANCE = "an unknown instance";
+
     private final CronOptions options;
     private final CronJob job;
     private final String fleet;
@@ -91,7 +93,7 @@ public final class ClusterCronService {
         fleet = options.fleet().toString();
         elector = new Elector(fleet, health, options.spread, shutdown);
         slot = job.slotAt(start);
-        grace = options.gracePeriod();
+        grace = options.now ? Optional.empty() : options.gracePeriod();
         window = grace.isPresent() && options.onError == OnError.fail
                 ? RetryWindow.open(start, grace.get(), slot.orElseThrow(), shutdown)
                 : RetryWindow.closed(shutdown);
@@ -111,13 +113,16 @@ public final class ClusterCronService {
             throw refusal.get();
         }
         try (listener) {
+            if (options.now && !options.usesStore()) {
+                return runAsMaster(UNKNOWN_INSTANCE, () -> true);
+            }
             InstanceIdentity self;
             try {
                 self = identify();
             } catch (RollcallException e) {
-                return onError(e, () -> runAsMaster("an unknown instance", () -> true));
+                return onError(e, () -> runAsMaster(UNKNOWN_INSTANCE, () -> true));
             }
-            return act(self, elect(self));
+            return options.now ? runAsMaster(self.id(), () -> true) : act(self, elect(self));
         } finally {
             // A pending scale-in can follow immediately, so the result is recorded and reported first.
             if (protection.isPresent()) {
@@ -199,7 +204,7 @@ public final class ClusterCronService {
         log.error(failure.getMessage()
                 + (options.onError == OnError.fail ? "" : " (--on-error " + options.onError + ")"));
         return switch (options.onError) {
-            case skip -> options.skipExitCode;
+            case skip -> options.now ? failure.exit() : options.skipExitCode;
             case run -> run.getAsInt();
             case fail -> failure.exit();
         };
@@ -232,8 +237,11 @@ public final class ClusterCronService {
 
     private int runWithStore(String instance, Turn turn, IntSupplier withoutStore) {
         try (storage) {
-            CoordinatedRun run = new CoordinatedRun(storage.open(), job.plan(slot), instance, window, shutdown, time);
-            return run.run(turn, this::runCommand)
+            CoordinatedRun run = new CoordinatedRun(storage.open(), job.plan(start), instance, window, shutdown, time);
+            return run.run(turn, mayRetry -> {
+                        command.limitTo(run.slot());
+                        return runCommand(mayRetry);
+                    })
                     .map(this::exitCode)
                     .orElseGet(() -> shutdown.isRequested() ? stopped() : skipped(run.skip()));
         } catch (RollcallException e) {
@@ -243,6 +251,11 @@ public final class ClusterCronService {
 
     /** Tells a person why the job did not run. It bypasses the log, which may go to syslog. Under cron, any text would cause a mail. */
     private int skipped(Skip reason) {
+        if (options.now || reason == Skip.SLOT_IS_SCHEDULED) {
+            // A person expects this run, and no other node makes it, so --skip-exit-code does not apply.
+            log.error(reason.message());
+            return options.now ? ExitCode.TEMPORARY : ExitCode.CONFIG;
+        }
         if (StatusLine.isTerminal()) {
             System.err.println("clustercron: " + reason.message());
         }
@@ -256,7 +269,7 @@ public final class ClusterCronService {
 
     /** Returns the exit code for a signal that arrived before the command started. */
     private int stopped() {
-        return options.stopExitCode == null ? command.stopped() : options.stopExitCode;
+        return options.stopExitCode == null || options.now ? command.stopped() : options.stopExitCode;
     }
 
     private RunResult runCommand(BooleanSupplier mayRetry) {

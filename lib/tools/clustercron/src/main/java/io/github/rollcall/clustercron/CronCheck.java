@@ -10,12 +10,12 @@ import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.clustercron.check.FleetChecks;
 import io.github.rollcall.clustercron.check.JobCommandCheck;
 import io.github.rollcall.clustercron.check.TimeZoneCheck;
+import io.github.rollcall.clustercron.coordination.JobPlan;
 import io.github.rollcall.clustercron.election.CacheSettings;
 import io.github.rollcall.clustercron.election.Fleet;
 import io.github.rollcall.clustercron.history.Expectation;
 import io.github.rollcall.clustercron.protection.ProtectionChecks;
 import io.github.rollcall.clustercron.slot.DurationText;
-import io.github.rollcall.clustercron.slot.Slot;
 import io.github.rollcall.clustercron.slot.SlotLength;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
@@ -58,7 +58,7 @@ public final class CronCheck {
 
     /** Prints the report on stdout, and returns the exit code. */
     public int run(CheckOptions options, AwsClients clients) {
-        Optional<Slot> slot = job.slotAt(Instant.now());
+        Optional<JobPlan> plan = cron.usesStore() ? Optional.of(job.plan(Instant.now())) : Optional.empty();
         Optional<Finding> ping = ping();
         return Checklist.run(options, list -> {
             Fact<InstanceIdentity> self = MetadataChecks.instance(list, identity);
@@ -71,12 +71,12 @@ public final class CronCheck {
                 ProtectionChecks.add(list, aws, self);
             }
             JobCommandCheck.add(list, job.command(), Optional.ofNullable(cron.timeout));
-            if (cron.usesStore()) {
-                storage.choice().addChecks(list, etcd, aws, job.plan(slot));
-            }
-            job.slotLength()
-                    .ifPresent(length ->
-                            addSlot(list, length, job.plan(slot).recording().expectation()));
+            plan.ifPresent(own -> {
+                storage.choice().addChecks(list, etcd, aws, own);
+                job.slotLength()
+                        .ifPresent(
+                                length -> addSlot(list, length, own.recording().expectation()));
+            });
             if (usesCache) {
                 list.add(
                         "clustercron.ini",

@@ -6,16 +6,21 @@ import io.github.rollcall.clustercron.command.JobCommand;
 import io.github.rollcall.clustercron.coordination.JobPlan;
 import io.github.rollcall.clustercron.history.Expectation;
 import io.github.rollcall.clustercron.history.Recording;
+import io.github.rollcall.clustercron.history.Trigger;
 import io.github.rollcall.clustercron.ping.Ping;
 import io.github.rollcall.clustercron.ping.PingUrl;
 import io.github.rollcall.clustercron.ping.RunListener;
 import io.github.rollcall.clustercron.slot.Slot;
 import io.github.rollcall.clustercron.slot.SlotLength;
+import io.github.rollcall.clustercron.slot.SlotShift;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,16 +66,41 @@ final class CronJob {
         Duration delay = options.retryDelay == null ? RETRY_DELAY : options.retryDelay;
         int timeoutExit = Objects.requireNonNullElse(options.timeoutExitCode, TIMED_OUT);
         return new CommandSettings(
-                command.guardedWords(), features, Optional.ofNullable(options.timeout), timeoutExit, options.retries, delay);
+                command.guardedWords(),
+                features,
+                Optional.ofNullable(options.timeout),
+                timeoutExit,
+                options.retries,
+                delay);
     }
 
-    /** Returns what a run in the given slot needs from the store. */
-    JobPlan plan(Optional<Slot> current) {
+    /** Returns what a run that starts at the given time needs from the store. */
+    JobPlan plan(Instant start) {
         Expectation expectation = options.expectEvery == null ? new Expectation.Unchanged() : options.expectEvery;
-        Recording recording = new Recording(expectation, Optional.empty());
+        Optional<SlotLength> length = options.now ? Optional.empty() : slotLength();
+        Recording recording = new Recording(expectation, Optional.empty(), trigger(), length);
+        Duration grace = options.gracePeriod().orElse(Duration.ZERO);
+        Optional<SlotShift> shift =
+                length.flatMap(own -> SlotShift.at(start, name(), own, zone(), ZoneId.systemDefault(), grace));
         Optional<String> digest =
                 command.isEmpty() ? Optional.empty() : Optional.of(Digests.of(String.join("\0", command.words()), 12));
-        return new JobPlan(name(), current, options.noOverlap, recording, digest);
+        return new JobPlan(name(), slotAt(start), options.noOverlap, recording, digest, shift);
+    }
+
+    private Trigger trigger() {
+        if (options.now) {
+            return Trigger.MANUAL;
+        }
+        return isInputATerminal() ? Trigger.TERMINAL : Trigger.SCHEDULE;
+    }
+
+    private static boolean isInputATerminal() {
+        try {
+            // System.console() also depends on standard output, which a crontab's line often redirects.
+            return Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString().matches("/dev/(pts/|tty).*");
+        } catch (IOException withoutProc) {
+            return false;
+        }
     }
 
     /** The rules require a name for every job that uses a store. */
@@ -82,9 +112,11 @@ final class CronJob {
         return Optional.ofNullable(options.slot);
     }
 
-    /** Returns the slot that a start belongs to, or empty without {@code --slot}. */
+    /** Returns the slot that a start belongs to. It is empty without {@code --slot}, and for a manual run. */
     Optional<Slot> slotAt(Instant start) {
-        return options.slot == null ? Optional.empty() : Optional.of(Slot.at(start, name(), options.slot, zone()));
+        return slotLength()
+                .map(length -> Slot.at(start, name(), length, zone()))
+                .filter(_ -> !options.now);
     }
 
     /** Returns the zone with which the slots are aligned. */

@@ -60,6 +60,7 @@ final class CronOptionRules {
                 "--keep-output requires --job or --ping");
         if (options.command().isEmpty()) {
             check(options.job == null || options.slot != null, "--job requires --slot or a command");
+            check(!options.now, "--now requires a command");
             check(!options.noOverlap, "--no-overlap requires a command");
             check(!options.protectFromScaleIn, "--protect-from-scale-in requires a command");
             // Every node would exit with 0, so a timer whose command is missing would succeed without running a job.

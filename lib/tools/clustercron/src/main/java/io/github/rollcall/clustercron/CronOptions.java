@@ -133,6 +133,11 @@ public final class CronOptions extends OptionGroup {
     SlotLength slot;
 
     @Option(
+            names = "--now",
+            description = "Run the command on this node, whichever node is the master. It needs and takes no slot.")
+    boolean now;
+
+    @Option(
             names = "--time-zone",
             paramLabel = "ZONE",
             description = "With --slot: align slots with this zone's calendar, such as Europe/Berlin (default: UTC).")
@@ -163,8 +168,9 @@ public final class CronOptions extends OptionGroup {
             names = "--expect-every",
             paramLabel = "DURATION",
             converter = ExpectationConverter.class,
-            description = "With --job: report the job as overdue if its last success is older than this."
-                    + " The value is stored until a run sets another one, or 'none'.")
+            description =
+                    "With --job: report the job as overdue if its last success is older than this."
+                            + " The value, or 'none', is stored until a run sets another one (default with --slot: 4d or more).")
     @Nullable
     Expectation expectEvery;
 

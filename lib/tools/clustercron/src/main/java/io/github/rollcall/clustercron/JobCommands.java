@@ -5,6 +5,7 @@ import io.github.rollcall.clustercron.history.Job;
 import io.github.rollcall.clustercron.history.JobMetrics;
 import io.github.rollcall.clustercron.history.JobNames;
 import io.github.rollcall.clustercron.history.JobReport;
+import io.github.rollcall.clustercron.history.Pause;
 import io.github.rollcall.clustercron.history.RunRecord;
 import io.github.rollcall.clustercron.history.StoredJson;
 import io.github.rollcall.tool.ExitCode;
@@ -18,8 +19,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands that inspect and control the jobs in a store. Each method returns an exit code, and throws a
@@ -28,6 +31,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class JobCommands {
     private static final int NEEDS_ATTENTION = 2;
+    private static final int LONGEST_REASON = 500;
 
     /** How {@link #jobs} prints. */
     public enum ListFormat {
@@ -48,9 +52,6 @@ public final class JobCommands {
         /** One JSON object, which includes the output of every run. */
         JSON
     }
-
-    /** The value of the key that pauses a job. Only the existence of the key matters. */
-    private record Pause(Instant since, String user) {}
 
     private final JobStore store;
     private final JobStorage storage;
@@ -80,7 +81,7 @@ public final class JobCommands {
                         log.error(e.getMessage() + (e.remedy().isEmpty() ? "; the job's next run replaces it" : "")));
         int exit = listing.malformed().isEmpty() ? ExitCode.OK : ExitCode.DATA;
         List<Job> jobs = listing.found();
-        if (format == ListFormat.TABLE && jobs.isEmpty() && exit == ExitCode.OK) {
+        if (format != ListFormat.PROMETHEUS && jobs.isEmpty() && exit == ExitCode.OK) {
             log.warn("no job is recorded in " + store.name()
                     + "; only runs with --job are recorded; if the jobs use another store, name it with --store");
         }
@@ -129,19 +130,32 @@ public final class JobCommands {
         return exit;
     }
 
-    /** Stops all nodes from starting a job that the store knows. A run that is going continues. */
-    public int pause(String name) {
+    /**
+     * Stops all nodes from starting a job that the store knows. A run that is going continues.
+     *
+     * @param reason is shown by {@link #jobs}
+     * @param environment names the person behind sudo
+     */
+    public int pause(String name, @Nullable String reason, Map<String, String> environment) {
         JobNames.checked("JOB", name);
         if (!get(() -> store.hasRuns(name) || store.isPaused(name))) {
             throw unknown(name, "; to pause a job before its first run in this store, add --new");
         }
-        return pauseNew(name);
+        return pauseNew(name, reason, environment);
     }
 
     /** Does the same as {@link #pause}, but also accepts a job that has not run in this store. */
-    public int pauseNew(String name) {
+    public int pauseNew(String name, @Nullable String reason, Map<String, String> environment) {
         JobNames.checked("JOB", name);
-        String note = StoredJson.write(new Pause(StoredJson.now(), System.getProperty("user.name")));
+        if (reason != null && reason.length() > LONGEST_REASON) {
+            throw new RollcallException(
+                    ExitCode.USAGE, "--reason is too long: expected at most " + LONGEST_REASON + " characters");
+        }
+        if (reason != null && get(() -> store.isPaused(name))) {
+            log.warn(Printable.quote(name) + " is already paused, so --reason is not recorded");
+        }
+        String user = environment.getOrDefault("SUDO_USER", System.getProperty("user.name"));
+        String note = StoredJson.write(new Pause(StoredJson.now(), user, reason));
         run(() -> store.pause(name, note));
         out.println("paused " + Printable.escape(name));
         return ExitCode.OK;

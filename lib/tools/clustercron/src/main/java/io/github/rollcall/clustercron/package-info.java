@@ -19,6 +19,10 @@
  *   <li>Whether a shell runs the command, and which lines are refused: {@code JobCommand}. Tested by {@code JobCommandTest}.
  *   <li>To which slot a start belongs, and how late it may be: {@code Slot}, {@code CronSlot}. Tested by {@code TimeZoneTest},
  *       {@code CommandRunnerTest}.
+ *   <li>Daylight saving time on the host skips no run: {@code SlotShift}. Tested by {@code SlotShiftTest}.
+ *   <li>A closed pipe chooses no branch of a command line: {@code ClosedPipeGuard}. Tested by {@code CommandLinesTest}.
+ *   <li>A line that is typed at a terminal displaces no scheduled run: {@code CoordinatedRun}. Tested by {@code ManualRunTest}.
+ *   <li>When a job without {@code --expect-every} is overdue: {@code Schedule}. Tested by {@code ScheduleTest}.
  *   <li>A run without heartbeats is lost: {@code Heartbeat}, {@code RunReporter}. Tested by {@code StoreRulesTest}.
  *   <li>A command ends before its lock expires: {@code OrphanGuard}. Tested by {@code JobProcessTest}.
  *   <li>A run removes only a protection that it may have set: {@code ScaleInProtection}. Tested by {@code ProtectionRulesTest}.

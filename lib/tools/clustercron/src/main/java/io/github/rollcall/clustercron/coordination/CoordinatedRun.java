@@ -1,12 +1,16 @@
 package io.github.rollcall.clustercron.coordination;
 
 import io.github.rollcall.clustercron.command.RunResult;
+import io.github.rollcall.clustercron.history.Job;
 import io.github.rollcall.clustercron.history.JobStatus;
 import io.github.rollcall.clustercron.history.Recording;
 import io.github.rollcall.clustercron.history.RunIdentity;
 import io.github.rollcall.clustercron.history.RunRecord;
 import io.github.rollcall.clustercron.history.SlotRun;
+import io.github.rollcall.clustercron.history.Trigger;
 import io.github.rollcall.clustercron.slot.RetryWindow;
+import io.github.rollcall.clustercron.slot.Slot;
+import io.github.rollcall.clustercron.slot.SlotShift;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -77,12 +81,12 @@ public final class CoordinatedRun {
     private final JobStore store;
     private final JobPlan plan;
     private final RunIdentity identity;
-    private final Optional<SlotClaim> claim;
     private final Optional<JobStore.Lock> lock;
     private final RetryWindow window;
     private final Shutdown shutdown;
     private final Timeline timeline;
     private final Log log = Log.of("clustercron");
+    private Optional<SlotClaim> claim;
     private long pauseCheckedAt;
     private Skip skip = Skip.SLOT_IS_TAKEN;
     private Optional<RunReporter> reporter = Optional.empty();
@@ -101,8 +105,17 @@ public final class CoordinatedRun {
         this.shutdown = shutdown;
         RunIdentity run = RunIdentity.create(plan.job(), instance);
         identity = run;
-        claim = plan.slot().map(slot -> new SlotClaim(store, slot, run, window, shutdown, timeline));
+        claim = plan.slot().map(this::claimTo);
         lock = plan.isExclusive() ? Optional.of(store.lock(run)) : Optional.empty();
+    }
+
+    private SlotClaim claimTo(Slot slot) {
+        return new SlotClaim(store, slot, identity, window, shutdown, timeline);
+    }
+
+    /** Returns the slot of the run. After {@link #run} has admitted the run, that can be the slot after the planned one. */
+    public Optional<Slot> slot() {
+        return claim.map(SlotClaim::slot);
     }
 
     /**
@@ -150,10 +163,9 @@ public final class CoordinatedRun {
 
     /** Prepares the record of the run. Returns false if the command has already run under another setting for its slots. */
     private boolean openHistory() {
-
         Instant start = timeline.instant().truncatedTo(ChronoUnit.MILLIS);
-        Recording recording = plan.recordingAt(start);
-        JobStore.Recorder recorder = store.recorder(identity, start, plan.slot(), recording);
+        Recording recording = plan.recordingAt(start, slot());
+        JobStore.Recorder recorder = store.recorder(identity, start, slot(), recording);
         reporter = Optional.of(new RunReporter(recorder, timeline));
         Optional<SlotRun> repeated =
                 recording.slotRun().flatMap(run -> lastSlotRun(recorder).filter(run::repeats));
@@ -161,7 +173,7 @@ public final class CoordinatedRun {
             // The claim stays, so that the job does not run in this slot after the earlier slot has ended.
             claim.ifPresent(SlotClaim::keep);
             log.warn(
-                    "not run: the command has already run in this slot with another --slot or --time-zone",
+                    "not run: the job has already run in this slot with another --slot or --time-zone",
                     "job",
                     identity.job(),
                     "started",
@@ -185,7 +197,36 @@ public final class CoordinatedRun {
         if (standsBy && isPausedAsFarAsKnown()) {
             return false;
         }
-        return takeTurn(turn) && openHistory() && holdsLock() && !isPausedSinceLastCheck() && !shutdown.isRequested();
+        plan.shift().filter(shift -> isDue(shift, turn)).ifPresent(shift -> claim = Optional.of(claimTo(shift.next())));
+        return !wouldDisplaceScheduledRun()
+                && takeTurn(turn)
+                && openHistory()
+                && holdsLock()
+                && !isPausedSinceLastCheck()
+                && !shutdown.isRequested();
+    }
+
+    private boolean isDue(SlotShift shift, Turn turn) {
+        return claim.orElseThrow()
+                .readHolder(turn.opensAt())
+                .flatMap(Holder::claimedAt)
+                .filter(shift::appliesAfter)
+                .isPresent();
+    }
+
+    /** A line that is typed in the morning would take the slot, and the run in the evening would be skipped without a message. */
+    private boolean wouldDisplaceScheduledRun() {
+        boolean displaces = plan.recording().trigger() == Trigger.TERMINAL
+                && claim.filter(own -> own.readHolder(Instant.EPOCH).isEmpty()).isPresent()
+                && readJob()
+                        .filter(job -> !job.isPaused())
+                        .flatMap(Job::status)
+                        .filter(status -> !status.schedule().onlyByHand())
+                        .isPresent();
+        if (displaces) {
+            skip = Skip.SLOT_IS_SCHEDULED;
+        }
+        return displaces;
     }
 
     /** With {@code --grace}, a node tries again if another run gives up the slot or the lock without starting its command. */
@@ -233,16 +274,19 @@ public final class CoordinatedRun {
     }
 
     /** A malformed status shows no run, and must not stop the job. The next run replaces it. */
-    private boolean isEarlierRunGoing() {
-        Optional<RunRecord> running;
+    private Optional<Job> readJob() {
         try {
-            running = retryInWindow().get(() -> store.job(identity.job())).runningRun();
+            return Optional.of(retryInWindow().get(() -> store.job(identity.job())));
         } catch (RollcallException e) {
             if (e.exit() != ExitCode.DATA) {
                 throw e;
             }
-            return false;
+            return Optional.empty();
         }
+    }
+
+    private boolean isEarlierRunGoing() {
+        Optional<RunRecord> running = readJob().flatMap(Job::runningRun);
         running.ifPresent(run -> log.info(
                 Skip.EARLIER_RUN.message(), "job", identity.job(), "by", run.instance(), "started", run.started()));
         return running.isPresent();

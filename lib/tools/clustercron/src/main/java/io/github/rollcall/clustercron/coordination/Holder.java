@@ -1,9 +1,11 @@
 package io.github.rollcall.clustercron.coordination;
 
 import io.github.rollcall.clustercron.history.StoredJson;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,13 @@ public record Holder(
         @Nullable String instance,
         @Nullable String started,
         @Nullable String pid) {
+    private record Claim(@Nullable Instant started) {}
+
+    /** Returns when a slot was claimed, or empty if the stored value does not say so. */
+    static Optional<Instant> claimedAt(String stored) {
+        return StoredJson.tryRead(stored, Claim.class).map(Claim::started);
+    }
+
     /**
      * Returns the details of a log line, followed by those of the holder. A value that names no instance is shown as it is.
      *

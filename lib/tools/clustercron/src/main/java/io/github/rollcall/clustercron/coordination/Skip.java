@@ -9,6 +9,8 @@ public enum Skip {
     NOT_IN_SERVICE("this node is not in service"),
     PAUSED("the job is paused"),
     SLOT_IS_TAKEN("the slot is taken; 'clustercron history' shows the run"),
+    SLOT_IS_SCHEDULED("this run would take the slot, so the scheduled run would be skipped; add --now for an extra run,"
+            + " or </dev/null for a run that replaces the scheduled run"),
     EARLIER_RUN("an earlier run is still going");
 
     private final String reason;

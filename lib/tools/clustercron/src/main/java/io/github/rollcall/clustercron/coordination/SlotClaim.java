@@ -56,12 +56,15 @@ public final class SlotClaim {
         this.shutdown = shutdown;
     }
 
+    Slot slot() {
+        return slot;
+    }
+
     /** Polls the slot until the given time. Returns false as soon as another node has the slot or a signal arrives. */
     public boolean isFreeUntil(Instant opensAt) {
         while (true) {
-            Duration left = max(List.of(Duration.ZERO, Duration.between(clock.instant(), opensAt)));
-            holder = JobStore.retry(window.atLeast(left.plus(JobStore.USUAL_RETRY)), shutdown)
-                    .get(() -> store.holderOf(slot));
+            Duration left = timeUntil(opensAt);
+            holder = readHolder(opensAt);
             if (holder.isPresent() || left.isZero()) {
                 return holder.isEmpty();
             }
@@ -69,6 +72,16 @@ public final class SlotClaim {
                 return false;
             }
         }
+    }
+
+    /** Returns the run that has the slot. An outage is retried at least until the given time. */
+    Optional<String> readHolder(Instant opensAt) {
+        return JobStore.retry(window.atLeast(timeUntil(opensAt).plus(JobStore.USUAL_RETRY)), shutdown)
+                .get(() -> store.holderOf(slot));
+    }
+
+    private Duration timeUntil(Instant time) {
+        return max(List.of(Duration.ZERO, Duration.between(clock.instant(), time)));
     }
 
     /**

@@ -13,10 +13,14 @@ import org.jspecify.annotations.NullMarked;
  * @param aliveRuns the IDs of the runs that count as running unless their end is recorded
  */
 @NullMarked
-public record Job(String name, Optional<JobStatus> status, boolean isPaused, Set<String> aliveRuns) {
+public record Job(String name, Optional<JobStatus> status, Optional<Pause> pause, Set<String> aliveRuns) {
+    public boolean isPaused() {
+        return pause.isPresent();
+    }
+
     /** Returns false if the store holds neither a run nor a pause of this job. */
     public boolean exists() {
-        return status.isPresent() || isPaused;
+        return status.isPresent() || isPaused();
     }
 
     public Optional<RunRecord> latest() {

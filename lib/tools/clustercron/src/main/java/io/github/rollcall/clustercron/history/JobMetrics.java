@@ -50,8 +50,8 @@ public final class JobMetrics {
                 job -> job.latest().map(RunRecord::end).map(end -> JobReport.seconds(end.durationMillis())));
         metrics.gauge(
                 "expected_interval_seconds",
-                "The value of --expect-every.",
-                job -> job.status().map(JobStatus::expectEveryMillis).map(JobReport::seconds));
+                "The value of --expect-every, or its default.",
+                job -> job.status().flatMap(JobStatus::expectedMillis).map(JobReport::seconds));
         metrics.sample(metrics.header("report_timestamp_seconds", "When these metrics were written."), timestamp(now));
         return metrics.text.toString();
     }

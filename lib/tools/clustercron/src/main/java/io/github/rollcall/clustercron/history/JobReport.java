@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -22,7 +23,17 @@ public final class JobReport {
     private JobReport() {}
 
     public static String table(List<Job> jobs, Instant now) {
-        TextTable table = new TextTable("JOB", "LAST RUN", "NODE", "RESULT", "LAST SUCCESS", "STATE");
+        TextTable table = new TextTable(
+                "JOB",
+                "LAST RUN",
+                "NODE",
+                "RESULT",
+                "LAST SUCCESS",
+                "STATE",
+                "SLOT",
+                "RUN AGE",
+                "SUCCESS AGE",
+                "PAUSED");
         for (Job job : jobs) {
             Optional<RunRecord> run = job.latest();
             table.row(
@@ -34,9 +45,51 @@ public final class JobReport {
                             .map(JobStatus::lastSuccess)
                             .map(JobReport::time)
                             .orElse(""),
-                    job.state(now).label());
+                    job.state(now).label(),
+                    slot(job).orElse(""),
+                    run.map(r -> ageText(age(r.started(), now))).orElse(""),
+                    successAge(job, now).map(JobReport::ageText).orElse(""),
+                    job.pause().map(JobReport::describe).orElse(""));
         }
         return table.toString();
+    }
+
+    private static Optional<String> slot(Job job) {
+        return job.status().map(status -> status.schedule().slot());
+    }
+
+    private static Optional<Duration> successAge(Job job, Instant now) {
+        return job.status().map(JobStatus::lastSuccess).map(time -> age(time, now));
+    }
+
+    /** The clock of the job's node can be ahead of this one. */
+    private static Duration age(Instant time, Instant now) {
+        return time.isAfter(now) ? Duration.ZERO : Duration.between(time, now);
+    }
+
+    /** Rounds down to a unit of which the age has at least two. */
+    private static String ageText(Duration age) {
+        if (age.toDays() >= 2) {
+            return age.toDays() + "d";
+        }
+        if (age.toHours() >= 2) {
+            return age.toHours() + "h";
+        }
+        return age.toMinutes() >= 2 ? age.toMinutes() + "m" : age.toSeconds() + "s";
+    }
+
+    private static String describe(Pause pause) {
+        return "by " + Objects.requireNonNullElse(pause.user(), "unknown")
+                + (pause.since() == null ? "" : " at " + time(pause.since()))
+                + (pause.reason() == null ? "" : ": " + pause.reason());
+    }
+
+    private static JsonObject json(Pause pause) {
+        JsonObject row = new JsonObject();
+        row.addProperty("since", Objects.toString(pause.since(), null));
+        row.addProperty("user", pause.user());
+        row.addProperty("reason", pause.reason());
+        return row;
     }
 
     private static String result(Job job, RunRecord run) {
@@ -60,9 +113,17 @@ public final class JobReport {
                     status.map(JobStatus::lastSuccess).map(Instant::toString).orElse(null));
             row.addProperty(
                     "expectEverySeconds",
-                    status.map(JobStatus::expectEveryMillis)
+                    status.flatMap(JobStatus::expectedMillis)
                             .map(JobReport::seconds)
                             .orElse(null));
+            row.addProperty("slot", slot(job).orElse(null));
+            row.addProperty(
+                    "lastRunAgeSeconds",
+                    job.latest().map(run -> age(run.started(), now).toSeconds()).orElse(null));
+            row.addProperty(
+                    "lastSuccessAgeSeconds",
+                    successAge(job, now).map(Duration::toSeconds).orElse(null));
+            row.add("pause", job.pause().map(JobReport::json).orElse(null));
             rows.add(row);
         }
         JsonObject all = new JsonObject();
@@ -82,11 +143,12 @@ public final class JobReport {
         row.addProperty(
                 "durationSeconds", end.map(e -> seconds(e.durationMillis())).orElse(null));
         row.addProperty("timedOut", end.map(RunRecord.End::timedOut).orElse(null));
+        row.addProperty("manual", run.manual());
         return row;
     }
 
     public static String historyTable(Job job, List<RunRecord> runs) {
-        TextTable table = new TextTable("STARTED", "NODE", "DURATION", "ATTEMPTS", "EXIT", "STATE");
+        TextTable table = new TextTable("STARTED", "NODE", "DURATION", "ATTEMPTS", "EXIT", "STATE", "MANUAL");
         for (RunRecord run : runs) {
             Optional<RunRecord.End> end = Optional.ofNullable(run.end());
             table.row(
@@ -96,7 +158,8 @@ public final class JobReport {
                             .orElse(""),
                     end.map(e -> String.valueOf(e.attempts())).orElse(""),
                     end.map(e -> String.valueOf(e.exit())).orElse(""),
-                    job.stateOf(run).label());
+                    job.stateOf(run).label(),
+                    run.manual() ? "yes" : "");
         }
         return table.toString();
     }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param unfinished the runs in the history, other than {@code latest}, whose end is not recorded, oldest first. An old status lacks
  *     this list.
  * @param lastSlotRun the last start of a command in a slot
+ * @param schedule what the runs have shown about the schedule. An old status lacks it.
  */
 @NullMarked
 public record JobStatus(
@@ -31,7 +33,8 @@ public record JobStatus(
         @Nullable Instant lastSuccess,
         @Nullable Long expectEveryMillis,
         List<RunRecord> unfinished,
-        @Nullable SlotRun lastSlotRun) {
+        @Nullable SlotRun lastSlotRun,
+        Schedule schedule) {
     /** The number of runs in a history. With the largest output, they still fit into one gRPC response of 4 MiB. */
     public static final int KEPT_RUNS = 50;
 
@@ -40,11 +43,13 @@ public record JobStatus(
         Objects.requireNonNull(latest);
         runs = List.copyOf(runs);
         unfinished = unfinished == null ? List.of() : List.copyOf(unfinished);
+        schedule = schedule == null ? Schedule.UNKNOWN : schedule;
     }
 
     /** Returns the status of a job before its first run is recorded. */
     public static JobStatus before(RunRecord first) {
-        return new JobStatus(first.started(), List.of(), first.withoutOutput(), null, null, null, List.of(), null);
+        return new JobStatus(
+                first.started(), List.of(), first.withoutOutput(), null, null, null, List.of(), null, Schedule.NEW);
     }
 
     /** Adds a run to the history and drops the oldest runs beyond the limit. */
@@ -57,7 +62,15 @@ public record JobStatus(
                 withoutEnd().filter(other -> kept.contains(other.run())).toList();
         kept.add(run.run());
         return new JobStatus(
-                firstRun, kept, run.withoutOutput(), lastExit, lastSuccess, expectEveryMillis, earlier, lastSlotRun);
+                firstRun,
+                kept,
+                run.withoutOutput(),
+                lastExit,
+                lastSuccess,
+                expectEveryMillis,
+                earlier,
+                lastSlotRun,
+                schedule);
     }
 
     /** Records the end of a run. A run that has not ended changes nothing. */
@@ -72,18 +85,30 @@ public record JobStatus(
         List<RunRecord> others = unfinished.stream()
                 .filter(other -> !other.run().equals(run.run()))
                 .toList();
-        return new JobStatus(firstRun, runs, shown, end.exit(), success, expectEveryMillis, others, lastSlotRun);
+        return new JobStatus(
+                firstRun, runs, shown, end.exit(), success, expectEveryMillis, others, lastSlotRun, schedule);
     }
 
     /** Applies the expectation of a run. */
     public JobStatus with(Expectation expectation) {
-        if (expectation instanceof Expectation.Unchanged) {
-            return this;
-        }
-        Long millis = expectation instanceof Expectation.Every every
-                ? every.interval().toMillis()
-                : null;
-        return new JobStatus(firstRun, runs, latest, lastExit, lastSuccess, millis, unfinished, lastSlotRun);
+        return switch (expectation) {
+            case Expectation.Unchanged _ -> this;
+            case Expectation.None _ -> with(null, schedule.withExpectNone(true));
+            case Expectation.Every(var interval) -> with(interval.toMillis(), schedule.withExpectNone(false));
+        };
+    }
+
+    JobStatus with(Schedule changed) {
+        return with(expectEveryMillis, changed);
+    }
+
+    private JobStatus with(@Nullable Long millis, Schedule changed) {
+        return new JobStatus(firstRun, runs, latest, lastExit, lastSuccess, millis, unfinished, lastSlotRun, changed);
+    }
+
+    /** Returns the value of {@code --expect-every}, or its default. */
+    Optional<Long> expectedMillis() {
+        return Optional.ofNullable(expectEveryMillis).or(schedule::expectedMillis);
     }
 
     /** Notes the slot of a run, unless a later run is noted. A run that could not start its command leaves no note. */
@@ -93,7 +118,8 @@ public record JobStatus(
         }
         RunRecord.End end = run.end();
         SlotRun noted = end != null && end.attempts() == 0 ? null : slotRun;
-        return new JobStatus(firstRun, runs, latest, lastExit, lastSuccess, expectEveryMillis, unfinished, noted);
+        return new JobStatus(
+                firstRun, runs, latest, lastExit, lastSuccess, expectEveryMillis, unfinished, noted, schedule);
     }
 
     /** Returns the runs that are going or lost, oldest first. */
@@ -104,6 +130,8 @@ public record JobStatus(
     /** Returns true if the last success is older than expected. A job that never succeeded counts from its first run. */
     public boolean isOverdue(Instant now) {
         Instant since = lastSuccess == null ? firstRun : lastSuccess;
-        return expectEveryMillis != null && now.isAfter(since.plusMillis(expectEveryMillis));
+        return expectedMillis()
+                .filter(millis -> now.isAfter(since.plusMillis(millis)))
+                .isPresent();
     }
 }

@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param started by the clock of the node
  * @param end null while the run is going, and if its node died
+ * @param manual true if the run has {@code --now}
  */
 @NullMarked
 public record RunRecord(
         String run,
         String instance,
         Instant started,
-        @Nullable End end) {
+        @Nullable End end,
+        boolean manual) {
     /**
      * How the run ended.
      *
@@ -40,7 +42,7 @@ public record RunRecord(
     public RunRecord ended(RunResult result) {
         String output = result.output().isEmpty() ? null : result.output();
         End how = new End(result.exit(), result.attempts(), result.duration().toMillis(), output, result.hasTimedOut());
-        return new RunRecord(run, instance, started, how);
+        return new RunRecord(run, instance, started, how, manual);
     }
 
     public RunRecord withoutOutput() {
@@ -55,6 +57,7 @@ public record RunRecord(
                         run,
                         instance,
                         started,
-                        new End(end.exit(), end.attempts(), end.durationMillis(), output, end.timedOut()));
+                        new End(end.exit(), end.attempts(), end.durationMillis(), output, end.timedOut()),
+                        manual);
     }
 }

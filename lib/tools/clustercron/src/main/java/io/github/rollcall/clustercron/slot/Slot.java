@@ -28,7 +28,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record Slot(CronSlot span, Optional<String> localName) {
     /** A timer may fire early, so a start this long before a slot belongs to it. {@link CronSlot} applies the same rule. */
-    private static final Duration EARLY = Duration.ofSeconds(1);
+    static final Duration EARLY = Duration.ofSeconds(1);
 
     private static final LocalDateTime EPOCH = LocalDateTime.of(1970, 1, 1, 0, 0);
 

@@ -4,6 +4,7 @@ import io.github.rollcall.clustercron.coordination.JobStore;
 import io.github.rollcall.clustercron.history.Heartbeat;
 import io.github.rollcall.clustercron.history.Job;
 import io.github.rollcall.clustercron.history.JobStatus;
+import io.github.rollcall.clustercron.history.Pause;
 import io.github.rollcall.clustercron.history.Recording;
 import io.github.rollcall.clustercron.history.RunIdentity;
 import io.github.rollcall.clustercron.history.RunRecord;
@@ -115,8 +116,11 @@ public final class EtcdJobStore implements JobStore {
                 .filter(entry -> entry.key().startsWith(running))
                 .map(entry -> entry.key().substring(running.length()))
                 .collect(Collectors.toUnmodifiableSet());
-        return new Job(
-                name, status, entries.stream().anyMatch(entry -> entry.key().equals(keys.paused())), alive);
+        Optional<Pause> pause = entries.stream()
+                .filter(entry -> entry.key().equals(keys.paused()))
+                .findFirst()
+                .map(entry -> Pause.parse(entry.value()));
+        return new Job(name, status, pause, alive);
     }
 
     @Override

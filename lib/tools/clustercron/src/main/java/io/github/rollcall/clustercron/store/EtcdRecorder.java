@@ -42,7 +42,7 @@ final class EtcdRecorder implements JobStore.Recorder {
         this.etcd = etcd;
         this.keys = JobKeys.of(run.job());
         this.running = new LeasedLock(etcd, keys.running(run.run()), run.toJson(), heartbeat.lostAfter());
-        this.started = new RunRecord(run.run(), run.instance(), start, null);
+        this.started = recording.started(run, start);
         this.recording = recording;
         this.heartbeat = heartbeat;
     }

@@ -5,6 +5,7 @@ import io.github.rollcall.aws.internal.s3.S3Bucket;
 import io.github.rollcall.clustercron.coordination.JobStore;
 import io.github.rollcall.clustercron.history.Job;
 import io.github.rollcall.clustercron.history.JobStatus;
+import io.github.rollcall.clustercron.history.Pause;
 import io.github.rollcall.clustercron.history.Recording;
 import io.github.rollcall.clustercron.history.RunIdentity;
 import io.github.rollcall.clustercron.history.RunRecord;
@@ -95,7 +96,11 @@ public final class S3JobStore implements JobStore {
 
     @Override
     public boolean isPaused(String job) {
-        return objects.read(location.paused(job)).isPresent();
+        return pauseOf(job).isPresent();
+    }
+
+    private Optional<Pause> pauseOf(String job) {
+        return objects.read(location.paused(job)).map(stored -> Pause.parse(stored.text()));
     }
 
     @Override
@@ -116,7 +121,7 @@ public final class S3JobStore implements JobStore {
         Listing<Job> jobs = new Listing<>(new ArrayList<>(), new ArrayList<>());
         for (String name : names) {
             try {
-                Optional.of(job(name, keys.contains(location.paused(name))))
+                Optional.of(job(name, keys.contains(location.paused(name)) ? pauseOf(name) : Optional.empty()))
                         .filter(Job::exists)
                         .ifPresent(jobs.found()::add);
             } catch (RollcallException e) {
@@ -131,14 +136,14 @@ public final class S3JobStore implements JobStore {
 
     @Override
     public Job job(String name) {
-        return job(name, isPaused(name));
+        return job(name, pauseOf(name));
     }
 
-    private Job job(String name, boolean isPaused) {
+    private Job job(String name, Optional<Pause> pause) {
         Instant now = clock.instant();
         Optional<JobDocument> document = document(name).filter(found -> !found.hasExpired(now));
         Set<String> alive = document.map(found -> found.aliveRuns(now)).orElse(Set.of());
-        return new Job(name, document.map(JobDocument::status), isPaused, alive);
+        return new Job(name, document.map(JobDocument::status), pause, alive);
     }
 
     private Optional<JobDocument> document(String job) {

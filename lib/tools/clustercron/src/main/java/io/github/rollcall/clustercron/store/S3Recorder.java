@@ -68,7 +68,7 @@ final class S3Recorder implements JobStore.Recorder {
         this.key = objects.location().status(job);
         this.slot = slot;
         this.recording = recording;
-        started = new RunRecord(run.run(), run.instance(), start, null);
+        started = recording.started(run, start);
         own = new JobObjects(objects, job);
         lostAt = start;
     }
