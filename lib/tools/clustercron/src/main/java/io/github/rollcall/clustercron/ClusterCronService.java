@@ -146,38 +146,46 @@ public final class ClusterCronService {
 
     private ElectionResult elect(InstanceIdentity self) {
         ElectionResult result = elector.elect(self, Elector.USUAL_RETRY);
-        while (result instanceof Undecided undecided
-                && !(result instanceof InDoubt doubt && mayStandBy(doubt))
-                && window.awaitRetry(undecided.failure())) {
+        while (awaitsRetry(result)) {
             result = elector.elect(self, Duration.ZERO);
         }
         return result;
+    }
+
+    private boolean awaitsRetry(ElectionResult result) {
+        return switch (result) {
+            case Elected _, NotElected _ -> false;
+            case InDoubt doubt -> !mayStandBy(doubt) && window.awaitRetry(doubt.failure());
+            case Unavailable(var failure) -> window.awaitRetry(failure);
+        };
     }
 
     private int act(InstanceIdentity self, ElectionResult result) {
         if (shutdown.isRequested()) {
             return stopped();
         }
-        if (result instanceof Elected elected) {
-            report(self, elected.election());
-            long validUntil = shutdown.nanoTime() + ELECTION_VALID_FOR.toNanos();
-            return runAsMaster(
-                    self.id(), () -> shutdown.nanoTime() - validUntil < 0 || isEligibleNow(self, elected.election()));
-        }
-        if (result instanceof NotElected lost) {
-            Election election = lost.election();
-            report(self, election);
-            // During a deployment, no member may be in service. This node may be when the grace period ends.
-            return election.isEligible() || election.master() == null
-                    ? standBy(self, election)
-                    : skipped(Skip.NOT_IN_SERVICE);
-        }
-        if (result instanceof InDoubt doubt && mayStandBy(doubt)) {
-            log.warn(doubt.failure().getMessage() + "; standing by (--grace)");
-            report(self, doubt.election());
-            return standBy(self, doubt.election());
-        }
-        return onError(((Undecided) result).failure(), () -> runAsMaster(self.id(), () -> true));
+        return switch (result) {
+            case Elected(var election) -> {
+                report(self, election);
+                long validUntil = shutdown.nanoTime() + ELECTION_VALID_FOR.toNanos();
+                yield runAsMaster(
+                        self.id(), () -> shutdown.nanoTime() - validUntil < 0 || isEligibleNow(self, election));
+            }
+            case NotElected(var election) -> {
+                report(self, election);
+                // During a deployment, no member may be in service. This node may be when the grace period ends.
+                yield election.isEligible() || election.master() == null
+                        ? standBy(self, election)
+                        : skipped(Skip.NOT_IN_SERVICE);
+            }
+            case InDoubt doubt
+            when mayStandBy(doubt) -> {
+                log.warn(doubt.failure().getMessage() + "; standing by (--grace)");
+                report(self, doubt.election());
+                yield standBy(self, doubt.election());
+            }
+            case Undecided undecided -> onError(undecided.failure(), () -> runAsMaster(self.id(), () -> true));
+        };
     }
 
     /** Only the master's health is in doubt, so a node that is in service can take the slot after the grace period. */
@@ -295,31 +303,29 @@ public final class ClusterCronService {
     private boolean isEligibleNow(InstanceIdentity self, Election earlier) {
         // A node that was in service does not retry, because the slot could end in the meantime.
         ElectionResult result = elector.elect(self, earlier.isEligible() ? Duration.ZERO : Elector.USUAL_RETRY);
-        Election latest = electionOf(result).orElse(earlier);
-        if (result instanceof Undecided undecided) {
-            boolean wasInService = earlier.isEligible() || latest.isEligible();
-            if (!wasInService
-                    || !latest.mayBeInService()
-                    || !undecided.failure().isTransient()) {
-                throw undecided.failure();
-            }
-            log.warn(undecided.failure().getMessage() + "; assuming last known state: in service");
-            return true;
-        }
-        if (!latest.isEligible()) {
-            log.info(Skip.NOT_IN_SERVICE.message());
-        }
-        return latest.isEligible();
+        return switch (result) {
+            case Elected(var latest) -> isInService(latest);
+            case NotElected(var latest) -> isInService(latest);
+            case InDoubt(var latest, var failure) -> assumeInService(earlier, latest, failure);
+            case Unavailable(var failure) -> assumeInService(earlier, earlier, failure);
+        };
     }
 
-    private static Optional<Election> electionOf(ElectionResult result) {
-        if (result instanceof Elected elected) {
-            return Optional.of(elected.election());
+    private boolean isInService(Election election) {
+        if (!election.isEligible()) {
+            log.info(Skip.NOT_IN_SERVICE.message());
         }
-        if (result instanceof NotElected lost) {
-            return Optional.of(lost.election());
+        return election.isEligible();
+    }
+
+    /** Returns true if this node was last seen in service and the failure is transient. Otherwise it throws the failure. */
+    private boolean assumeInService(Election earlier, Election latest, RollcallException failure) {
+        boolean wasInService = earlier.isEligible() || latest.isEligible();
+        if (!wasInService || !latest.mayBeInService() || !failure.isTransient()) {
+            throw failure;
         }
-        return result instanceof InDoubt doubt ? Optional.of(doubt.election()) : Optional.empty();
+        log.warn(failure.getMessage() + "; assuming last known state: in service");
+        return true;
     }
 
     private void report(InstanceIdentity self, Election election) {
@@ -351,15 +357,16 @@ public final class ClusterCronService {
 
     private int explain(PrintStream out, Function<Election, String> format) {
         warnAboutSlot();
-        ElectionResult result = elector.elect(identity.get(), Duration.ZERO);
-        if (result instanceof Unavailable unavailable) {
-            throw unavailable.failure();
-        }
-        Election election = electionOf(result).orElseThrow();
+        Election election = switch (elector.elect(identity.get(), Duration.ZERO)) {
+            case Elected(var certain) -> certain;
+            case NotElected(var certain) -> certain;
+            case InDoubt(var uncertain, var failure) -> {
+                out.print(format.apply(uncertain));
+                throw failure;
+            }
+            case Unavailable(var failure) -> throw failure;
+        };
         out.print(format.apply(election));
-        if (result instanceof InDoubt doubt) {
-            throw doubt.failure();
-        }
         return election.isMaster() ? ExitCode.OK : options.skipExitCode;
     }
 }

@@ -68,16 +68,14 @@ public final class Elector {
             return retry.get(() -> {
                 ElectionResult result = combine(latest.get(), attempt(self));
                 latest.set(result);
-                if (result instanceof Undecided undecided) {
-                    throw undecided.failure();
-                }
-                return result;
+                return switch (result) {
+                    case Elected _, NotElected _ -> result;
+                    case Undecided undecided -> throw undecided.failure();
+                };
             });
         } catch (RollcallException cause) {
             RollcallException failure = new RollcallException(cause.exit(), fleet + ": " + cause.getMessage(), cause);
-            return latest.get() instanceof InDoubt doubt
-                    ? new InDoubt(doubt.election(), failure)
-                    : new Unavailable(failure);
+            return afterFailure(latest.get(), failure);
         }
     }
 
@@ -95,10 +93,15 @@ public final class Elector {
         }
     }
 
-    /** Keeps the members of an earlier response if the later request failed. They show whether this node is in service. */
     private static ElectionResult combine(@Nullable ElectionResult earlier, ElectionResult later) {
-        return earlier instanceof InDoubt doubt && later instanceof Unavailable unavailable
-                ? new InDoubt(doubt.election(), unavailable.failure())
-                : later;
+        return switch (later) {
+            case Elected _, NotElected _, InDoubt _ -> later;
+            case Unavailable(var failure) -> afterFailure(earlier, failure);
+        };
+    }
+
+    /** Keeps the members of an earlier response if a later request failed. They show whether this node is in service. */
+    private static Undecided afterFailure(@Nullable ElectionResult earlier, RollcallException failure) {
+        return earlier instanceof InDoubt doubt ? new InDoubt(doubt.election(), failure) : new Unavailable(failure);
     }
 }

@@ -199,15 +199,12 @@ public final class Ping implements RunListener {
 
     /** The JDK's messages can contain the URL, so only the type of the exception is used. */
     private static String reason(IOException e) {
-        if (e instanceof UnknownHostException) {
-            return "the host name cannot be resolved";
-        }
-        if (e instanceof SocketTimeoutException) {
-            return "the request timed out";
-        }
-        if (e instanceof SSLException) {
-            return "the TLS handshake failed; check the server's certificate";
-        }
-        return e instanceof ConnectException ? "the server is unreachable" : "the connection failed";
+        return switch (e) {
+            case UnknownHostException _ -> "the host name cannot be resolved";
+            case SocketTimeoutException _ -> "the request timed out";
+            case SSLException _ -> "the TLS handshake failed; check the server's certificate";
+            case ConnectException _ -> "the server is unreachable";
+            case IOException _ -> "the connection failed";
+        };
     }
 }

@@ -39,12 +39,17 @@ public record Slot(CronSlot span, Optional<String> localName) {
      */
     public static Slot at(Instant start, String job, SlotLength length, ZoneId zone) {
         ZoneOffset offset = zone.getRules().getOffset(start.plus(EARLY));
-        if (length instanceof SlotLength.Months months) {
-            long elapsed = ChronoUnit.MONTHS.between(EPOCH, LocalDateTime.ofInstant(start.plus(EARLY), offset));
-            LocalDateTime begin = EPOCH.plusMonths(elapsed - elapsed % months.count());
-            return between(job, begin, begin.plusMonths(months.count()), zone);
-        }
-        Duration fixed = length.shortest();
+        return switch (length) {
+            case SlotLength.Months(int count) -> {
+                long elapsed = ChronoUnit.MONTHS.between(EPOCH, LocalDateTime.ofInstant(start.plus(EARLY), offset));
+                LocalDateTime begin = EPOCH.plusMonths(elapsed - elapsed % count);
+                yield between(job, begin, begin.plusMonths(count), zone);
+            }
+            case SlotLength.Fixed(Duration fixed) -> ofFixedLength(start, job, fixed, zone, offset);
+        };
+    }
+
+    private static Slot ofFixedLength(Instant start, String job, Duration fixed, ZoneId zone, ZoneOffset offset) {
         Instant shifted = CronSlot.at(start.plusSeconds(offset.getTotalSeconds()), job, fixed)
                 .begin();
         LocalDateTime begin = LocalDateTime.ofInstant(shifted, ZoneOffset.UTC);

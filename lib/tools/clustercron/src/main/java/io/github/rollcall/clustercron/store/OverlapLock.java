@@ -35,18 +35,22 @@ final class OverlapLock implements JobStore.Lock {
     }
 
     private boolean tryAcquire() {
-        if (key.tryAcquire() instanceof LeasedLock.HeldBy other) {
-            log.heldBy(other.holder());
-            return false;
-        }
-        return true;
+        return switch (key.tryAcquire()) {
+            case LeasedLock.Acquired _ -> true;
+            case LeasedLock.HeldBy(String holder) -> {
+                log.heldBy(holder);
+                yield false;
+            }
+            // Only a renewal has this outcome.
+            case LeasedLock.Unknown(var failure) -> throw failure;
+        };
     }
 
     private void renewed(LeasedLock.Outcome outcome) {
-        if (outcome instanceof LeasedLock.Unknown unknown) {
-            log.renewalFailed(unknown.failure());
-        } else {
-            log.renewed(outcome instanceof LeasedLock.HeldBy other ? Optional.of(other.holder()) : Optional.empty());
+        switch (outcome) {
+            case LeasedLock.Acquired _ -> log.renewed(Optional.empty());
+            case LeasedLock.HeldBy(String holder) -> log.renewed(Optional.of(holder));
+            case LeasedLock.Unknown(var failure) -> log.renewalFailed(failure);
         }
     }
 

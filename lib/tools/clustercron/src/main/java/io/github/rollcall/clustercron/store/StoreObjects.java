@@ -64,14 +64,13 @@ final class StoreObjects {
                 () -> expected.isPresent()
                         ? bucket.replace(key, text, expected.get().etag())
                         : bucket.create(key, text));
-        return isApplied(key, outcome) && outcome instanceof S3Bucket.Outcome.Applied applied
-                ? Optional.of(new S3Bucket.Text(text, applied.etag()))
-                : Optional.empty();
+        return ifApplied(key, outcome).map(applied -> new S3Bucket.Text(text, applied.etag()));
     }
 
     /** Deletes an object. Returns false if it has changed. */
     boolean delete(String key, S3Bucket.Text expected) {
-        return isApplied(key, request("delete", key, () -> bucket.delete(key, expected.etag())));
+        return ifApplied(key, request("delete", key, () -> bucket.delete(key, expected.etag())))
+                .isPresent();
     }
 
     void delete(String key) {
@@ -91,11 +90,13 @@ final class StoreObjects {
     }
 
     /** A conflict decides nothing, so it is a transient failure. */
-    private boolean isApplied(String key, S3Bucket.Outcome outcome) {
-        if (outcome instanceof S3Bucket.Outcome.Conflict) {
-            throw new RollcallException(ExitCode.TEMPORARY, "another request is changing " + location.url(key));
-        }
-        return outcome instanceof S3Bucket.Outcome.Applied;
+    private Optional<S3Bucket.Outcome.Applied> ifApplied(String key, S3Bucket.Outcome outcome) {
+        return switch (outcome) {
+            case S3Bucket.Outcome.Applied applied -> Optional.of(applied);
+            case S3Bucket.Outcome.ConditionFailed _ -> Optional.empty();
+            case S3Bucket.Outcome.Conflict _ ->
+                throw new RollcallException(ExitCode.TEMPORARY, "another request is changing " + location.url(key));
+        };
     }
 
     /** Fails with exit code 64 if the prefix looks like a mistake and holds no jobs. An ordinary prefix needs no request. */
