@@ -15,8 +15,8 @@ import io.github.rollcall.clustercron.JobCommands;
 import io.github.rollcall.clustercron.JobCommands.HistoryFormat;
 import io.github.rollcall.clustercron.JobCommands.ListFormat;
 import io.github.rollcall.clustercron.JobStorage;
+import io.github.rollcall.clustercron.RunCommand;
 import io.github.rollcall.clustercron.StoreOptions;
-import io.github.rollcall.clustercron.TimerJob;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.loadbalancer.MemberHealth;
@@ -161,7 +161,7 @@ class ClusterCron extends Tool {
     /** The subcommands have their own root, so that the start of a job does not pay for them. */
     @Command(
             name = "clustercron",
-            subcommands = {Jobs.class, History.class, Run.class, Pause.class, Resume.class, Forget.class})
+            subcommands = {Jobs.class, History.class, RunCommand.class, Pause.class, Resume.class, Forget.class})
     static class Control extends Tool {
         @Override
         public Integer call() {
@@ -209,27 +209,6 @@ class ClusterCron extends Tool {
         int run(JobCommands commands) {
             HistoryFormat table = output ? HistoryFormat.TABLE_AND_ALL_OUTPUT : HistoryFormat.TABLE;
             return commands.history(job, json ? HistoryFormat.JSON : table);
-        }
-    }
-
-    @Command(
-            name = "run",
-            header = "Runs a job of the timer on this node now, with the settings of its unit. It takes no slot.",
-            footer = "  clustercron run report",
-            exitCodeList = {
-                "COMMAND's:the job ran",
-                "64:invalid option",
-                "69, 75:the store is unreachable; the job is paused or locked",
-                "70:internal error",
-                "77, 78:not root, or access denied; no such unit, or invalid configuration"
-            })
-    static class Run extends Tool {
-        @Parameters(paramLabel = "JOB", description = "The name in clustercron@JOB.")
-        private String job;
-
-        @Override
-        public Integer call() {
-            return TimerJob.run(job, stopOnSignals());
         }
     }
 
