@@ -1,6 +1,8 @@
 package io.github.rollcall.tool;
 
+import io.github.rollcall.tool.internal.LogQueue;
 import io.github.rollcall.tool.internal.StatusLine;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.logging.Handler;
@@ -32,6 +34,8 @@ public final class Log {
 
     private static volatile Settings ofProcess = new Settings(Format.text, Level.INFO, Log::print);
 
+    private static final Duration FLUSH = Duration.ofSeconds(2);
+
     private static final Logger ROOT = Logger.getLogger("");
 
     private final String subject;
@@ -62,6 +66,11 @@ public final class Log {
     /** From now on to the local syslog in place of stderr. @param tag the program that the lines are from */
     public static void toSyslog(String tag) {
         set(new Settings(settings().format, settings().level, new Syslog(tag)));
+    }
+
+    /** Gives the remaining lines a short time before the process exits. If syslog hangs, they need the time to reach stderr. */
+    static void flush() {
+        LogQueue.OF_PROCESS.flush(settings().output instanceof Syslog ? FLUSH.plus(Syslog.PATIENCE) : FLUSH);
     }
 
     private static void set(Settings settings) {

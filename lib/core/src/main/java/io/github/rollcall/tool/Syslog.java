@@ -1,15 +1,16 @@
 package io.github.rollcall.tool;
 
+import io.github.rollcall.tool.internal.LogQueue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** The local syslog, by logger(1), for the JDK has no such sockets. Once it does not work all goes to stderr. Thread-safe. */
 final class Syslog implements Consumer<LogLine> {
-    private static final long PATIENCE_SECONDS = 5;
+    static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final String tag;
     private boolean isBroken;
@@ -19,7 +20,11 @@ final class Syslog implements Consumer<LogLine> {
     }
 
     @Override
-    public synchronized void accept(LogLine line) {
+    public void accept(LogLine line) {
+        LogQueue.OF_PROCESS.submit(line.toString().length(), () -> write(line));
+    }
+
+    private synchronized void write(LogLine line) {
         isBroken = isBroken || !send(line);
         if (isBroken) {
             Log.print(line);
@@ -47,7 +52,7 @@ final class Syslog implements Consumer<LogLine> {
             } catch (IOException ended) {
                 // Its exit code says so.
             }
-            boolean hasEnded = logger.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            boolean hasEnded = logger.waitFor(PATIENCE);
             logger.destroyForcibly();
             return hasEnded && logger.exitValue() == 0;
         } catch (IOException e) {

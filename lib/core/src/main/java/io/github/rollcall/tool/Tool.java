@@ -1,6 +1,7 @@
 package io.github.rollcall.tool;
 
 import io.github.rollcall.tool.internal.LaunchMechanism;
+import io.github.rollcall.tool.internal.LogQueue;
 import io.github.rollcall.tool.internal.ThreadLimit;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -83,7 +84,7 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
         CallerEnvironment.applyNetworkProperties();
         int code = ExitCode.SOFTWARE;
         // As etcd's and Docker's own commands write, whatever the locale: names and keys are UTF-8, and so is JSON.
-        System.setOut(new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8));
+        System.setOut(new StandardOutput());
         System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
         Shutdown shutdown = Shutdown.ofProcess();
         Command annotation = tool.getClass().getAnnotation(Command.class);
@@ -100,6 +101,7 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
             }
         });
         try {
+            LogQueue.OF_PROCESS.start();
             Utf8.check(args);
             code = shutdown.exitCode(run(tool, System.getenv(), shutdown, args));
         } catch (RollcallException garbled) {
@@ -108,9 +110,13 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
         } catch (RuntimeException | Error e) {
             code = internalError(Log.of(name), e);
         } finally {
-            // Also where there was no memory left for that.
-            System.out.flush();
-            System.exit(code);
+            try {
+                System.out.flush();
+                Log.flush();
+            } finally {
+                // Also where there was no memory left for that.
+                System.exit(code);
+            }
         }
     }
 

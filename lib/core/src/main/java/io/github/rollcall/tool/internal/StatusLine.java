@@ -43,22 +43,34 @@ public final class StatusLine {
     }
 
     /** Replaces the line with a text that fits into the terminal's width. */
-    public synchronized void show(String text) {
+    public void show(String text) {
+        LogQueue.OF_PROCESS.submit(text.length(), () -> overwrite(text));
+    }
+
+    /** Erases the line if it is shown. */
+    public void erase() {
+        LogQueue.OF_PROCESS.submit(1, this::clear);
+    }
+
+    /** Erases the line, and prints a text that stays. */
+    public void print(String text) {
+        LogQueue.OF_PROCESS.submit(text.length(), () -> replace(text));
+    }
+
+    private synchronized void overwrite(String text) {
         terminal.accept("\r" + text + " ".repeat(Math.max(0, width - text.length())));
         width = text.length();
     }
 
-    /** Erases the line if it is shown. */
-    public synchronized void erase() {
+    private synchronized void clear() {
         if (width > 0) {
             terminal.accept("\r" + " ".repeat(width) + "\r");
             width = 0;
         }
     }
 
-    /** Erases the line, and prints a text that stays. */
-    public synchronized void print(String text) {
-        erase();
+    private synchronized void replace(String text) {
+        clear();
         terminal.accept(text);
     }
 }
