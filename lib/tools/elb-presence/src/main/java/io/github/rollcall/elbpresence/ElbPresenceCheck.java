@@ -121,7 +121,7 @@ public final class ElbPresenceCheck {
                     this::search,
                     labels -> labels.isEmpty()
                             ? Finding.warning(
-                                    "the instance is in no load balancer, so deregistering was not tested",
+                                    "the search found no registration, so deregistering was not tested",
                                     "repeat the check while it is registered")
                             : Finding.ok("the instance is in " + String.join(", ", labels.keySet())));
             list.group("targets", found, (group, labels) -> {
@@ -147,11 +147,7 @@ public final class ElbPresenceCheck {
         Map<String, InstanceIdentity> labels = new TreeMap<>();
         MembershipSearch search = new MembershipSearch(aws, () -> instance, () -> AddressLookup.vpc(identity));
         search.lookUpAddressesWith(AddressLookup.of(aws, identity, Timeline.system())::find);
-        if (mode == Mode.DEREGISTER_ONLY || AddressLookup.hasAddress(instance)) {
-            search.resumeWithAddressLookup(found -> labels.put(found.label(), found.instance()));
-        } else {
-            search.resume((label, loadBalancer) -> labels.put(label, instance));
-        }
+        search.resumeWithAddressLookup(found -> labels.put(found.label(), found.instance()));
         return labels;
     }
 

@@ -129,7 +129,7 @@ public final class ElbPresenceService {
      */
     public int dryRunDeregistration() {
         System.out.println("would deregister from all of these:");
-        return new StatusCommand(targets, timing).run(TargetSet.WithoutAddress.LOOK_UP, StatusFormat.TABLE);
+        return printStatus();
     }
 
     /**
@@ -158,7 +158,7 @@ public final class ElbPresenceService {
      * @return the highest exit code of all targets
      */
     public int printStatus() {
-        return new StatusCommand(targets, timing).run(TargetSet.WithoutAddress.WARN, StatusFormat.TABLE);
+        return new StatusCommand(targets, timing).run(StatusFormat.TABLE);
     }
 
     /**
@@ -167,6 +167,6 @@ public final class ElbPresenceService {
      * @return the highest exit code of all targets
      */
     public int printStatusAsJson() {
-        return new StatusCommand(targets, timing).run(TargetSet.WithoutAddress.WARN, StatusFormat.JSON);
+        return new StatusCommand(targets, timing).run(StatusFormat.JSON);
     }
 }

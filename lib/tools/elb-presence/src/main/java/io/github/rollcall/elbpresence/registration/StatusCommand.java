@@ -13,9 +13,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record StatusCommand(TargetSet targets, TimingOptions timing) {
     /** Returns the highest exit code of all targets. */
-    public int run(TargetSet.WithoutAddress withoutAddress, StatusFormat format) {
+    public int run(StatusFormat format) {
         Map<Target, String> errors = new ConcurrentHashMap<>();
-        int searchCode = targets.search(withoutAddress, timing.stopTimeout);
+        int searchCode = targets.search(timing.stopTimeout);
         int code = targets.forEach(target -> {
             try {
                 if (target.refreshHealth().state() == State.ABSENT) {

@@ -103,14 +103,8 @@ public final class TargetSet {
         search.ifPresent(everywhere -> found.accept(new SearchRoute(everywhere, leave)));
     }
 
-    /** What a search does if groups of type {@code ip} may have the instance, and its address is unknown. */
-    public enum WithoutAddress {
-        WARN,
-        LOOK_UP
-    }
-
     /** Adds the targets that the search finds, and returns its exit code. A transient failure is retried for the given time. */
-    int search(WithoutAddress withoutAddress, Duration patience) {
+    int search(Duration patience) {
         if (search.isEmpty()) {
             return ExitCode.OK;
         }
@@ -120,7 +114,7 @@ public final class TargetSet {
                     .within(patience)
                     .clock(timeline::nanoTime, Period.endless(timeline)::sleep)
                     .logging(new OutageLog(log))
-                    .get(() -> polling.call(() -> resume(search.get().groups, withoutAddress, target -> {})));
+                    .get(() -> polling.call(() -> resume(search.get(), target -> {})));
             return ExitCode.OK;
         } catch (RollcallException e) {
             logIncomplete(e);
@@ -128,18 +122,13 @@ public final class TargetSet {
         }
     }
 
-    private LeaveOutcome resume(MembershipSearch everywhere, WithoutAddress withoutAddress, Consumer<Target> found) {
-        InstanceIdentity instance = identity.get();
-        if (withoutAddress == WithoutAddress.LOOK_UP || AddressLookup.hasAddress(instance)) {
-            everywhere.resumeWithAddressLookup(result -> addFound(result, found));
-        } else {
-            everywhere.resume((label, loadBalancer) ->
-                    addFound(new MembershipSearch.Found(label, loadBalancer, instance), found));
-            log.warn("target groups of type ip were not searched because the instance's address is unknown;"
-                    + " add --private-ip");
-        }
+    private LeaveOutcome resume(Search everywhere, Consumer<Target> found) {
+        everywhere.groups.resumeWithAddressLookup(result -> addFound(result, found));
         if (byKey.isEmpty()) {
-            log.info("the instance is in no load balancer or target group of this region");
+            log.info(
+                    everywhere.addresses.hasFoundNoAddress()
+                            ? "no registration by instance ID was found; to search target groups of type ip, add --private-ip"
+                            : "the instance is in no load balancer or target group of this region");
         }
         return new LeaveOutcome.NeverRegistered();
     }
@@ -176,7 +165,7 @@ public final class TargetSet {
         public LeaveOutcome withdraw(Period period, Trigger trigger) {
             everywhere.addresses.setForHook(trigger.isForHook());
             try {
-                return resume(everywhere.groups, WithoutAddress.LOOK_UP, found);
+                return resume(everywhere, found);
             } catch (RollcallException e) {
                 if (e.isTransient()) {
                     throw e;

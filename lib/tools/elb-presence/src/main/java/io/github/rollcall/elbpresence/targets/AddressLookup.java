@@ -35,6 +35,7 @@ public final class AddressLookup {
     private final Timeline timeline;
     private boolean isForHook;
     private boolean hasGivenUp;
+    private boolean hasFoundNoAddress;
     private OptionalLong unreachableSince = OptionalLong.empty();
 
     /**
@@ -69,7 +70,7 @@ public final class AddressLookup {
         return identity.isInstanceIdGiven() ? Optional.empty() : new OwnInterfaces(identity.metadata()).vpc();
     }
 
-    public static boolean hasAddress(InstanceIdentity instance) {
+    private static boolean hasAddress(InstanceIdentity instance) {
         return instance.privateIp() != null || instance.ipv6() != null;
     }
 
@@ -81,6 +82,11 @@ public final class AddressLookup {
     /** Returns true if the last error is permanent only because EC2 has been unreachable for too long. */
     public boolean hasGivenUp() {
         return hasGivenUp;
+    }
+
+    /** Returns true if the search has needed the addresses, and EC2 has listed none. */
+    public boolean hasFoundNoAddress() {
+        return hasFoundNoAddress;
     }
 
     /**
@@ -105,6 +111,7 @@ public final class AddressLookup {
                             + ", so target groups of type ip were not searched; see"
                             + " docs/elb-presence-reference.md#leaving-every-load-balancer");
         }
+        hasFoundNoAddress = addresses.orElse(Map.of()).values().stream().allMatch(Set::isEmpty);
         return addresses.orElse(Map.of());
     }
 
