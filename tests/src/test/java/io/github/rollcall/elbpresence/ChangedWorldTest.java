@@ -300,6 +300,20 @@ class ChangedWorldTest {
         assertThat(time.elapsed()).isLessThan(ofSeconds(100));
     }
 
+    /** The real hook gets no heartbeat, so its timeout ends before the drain does. */
+    @ParameterizedTest
+    @CsvSource({"drian, '', 78", "drian, --remote, 78", "short, '', 0"})
+    void aWrongHookFailsACommandAlsoIfTheRealHookTimesOut(String hook, String remote, int exit) {
+        api.deregistrationDelay(ofSeconds(300)).with(ID);
+        instance.moveTo(aws.group("staging").terminationHook("short", ofSeconds(120)));
+        instance.terminate();
+
+        assertThat(exitCode(tool(("--target-group api --termination-hook " + hook + " " + remote).strip())
+                        .start(instance, ElbPresenceService::deregisterOnly)))
+                .isEqualTo(exit);
+        assertThat(api.state(ID)).isEqualTo(State.ABSENT);
+    }
+
     @Test
     void aWrongHookDoesNotFailACommandIfTheInstanceNoLongerWaits() {
         api.with(ID);

@@ -205,6 +205,79 @@ class RemoteHookTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "two own addresses,      0,  true,  false",
+        "only unrelated members, 0,  false, true",
+        "unknown instance,       0,  false, false",
+        "terminated,             0,  false, false",
+        "denied,                 78, false, false"
+    })
+    void theStatusLooksUpTheAddresses(String scene, int exit, boolean isFound, boolean isInNone) throws IOException {
+        HttpServer ec2 = ec2(scene);
+        try (StrictAws aws = StrictAws.inRealTime().withoutLimits();
+                MetadataServer otherHost = MetadataServer.of("i-2", "10.0.0.2")) {
+            aws.ipTargetGroup("api").with(ADDRESS);
+
+            var run = InProcess.script("ElbPresence")
+                    .aws(aws.url())
+                    .env(
+                            "AWS_ENDPOINT_URL_EC2",
+                            "http://127.0.0.1:" + ec2.getAddress().getPort())
+                    .on(otherHost)
+                    .args("--status", "--everywhere", "--instance-id", "i-1")
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+            assertThat(run.out().contains(ADDRESS)).as("%s", run).isEqualTo(isFound);
+            assertThat(run.err().contains("is in no load balancer"))
+                    .as("%s", run)
+                    .isEqualTo(isInNone);
+        } finally {
+            ec2.stop(0);
+        }
+    }
+
+    /** The metadata service can show the target state later than Auto Scaling does. */
+    @ParameterizedTest
+    @CsvSource({
+        "drian, i-1, Terminated, 78",
+        "drian, i-1, InService,  78",
+        "drian, i-1, ,           78",
+        "drian, i-2, InService,  78",
+        "drain, i-1, Terminated, 0",
+        "drain, i-2, InService,  0"
+    })
+    void aMistypedHookFailsAfterTheDeregistration(String hook, String host, String targetState, int exit) {
+        try (StrictAws aws = StrictAws.inRealTime().withoutLimits();
+                MetadataServer metadata = MetadataServer.of(host, ADDRESS)) {
+            Balancer web = aws.targetGroup("web")
+                    .deregistrationDelay(Duration.ofSeconds(2))
+                    .with("i-1");
+            ScalingInstance instance = aws.group("web")
+                    .terminationHook("drain", Duration.ofHours(1))
+                    .instance("i-1")
+                    .terminate();
+            if (targetState != null) {
+                metadata.with("/latest/meta-data/autoscaling/target-lifecycle-state", targetState);
+            }
+
+            var run = InProcess.script("ElbPresence")
+                    .aws(aws.url())
+                    .on(metadata)
+                    .args("--deregister-only", "--target-group", "web", "--termination-hook", hook)
+                    .args(host.equals("i-1") ? new String[0] : new String[] {"--instance-id", "i-1"})
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+            assertThat(web.state("i-1").isRegistered()).isFalse();
+            assertThat(instance.completions()).hasSize(exit == 0 ? 1 : 0);
+            if (exit != 0) {
+                assertThat(run.err()).containsPattern("error: no termination hook was completed.*'drian'");
+            }
+        }
+    }
+
     private static HttpServer ec2(String scene) throws IOException {
         AtomicInteger requests = new AtomicInteger();
         HttpServer server = HttpServer.create(Ports.loopback(), 0);

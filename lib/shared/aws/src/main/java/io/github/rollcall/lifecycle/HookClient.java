@@ -47,6 +47,7 @@ final class HookClient {
     private TargetState timeoutReadFor = TargetState.UNKNOWN;
     private volatile Optional<TargetState> otherHookWaitsFor = Optional.empty();
     private volatile boolean wasChecked;
+    private volatile boolean wasAwaited;
 
     /** This is the target state for which the hook needs no further call, or null if there is none. */
     private volatile @Nullable TargetState finishedFor;
@@ -165,7 +166,7 @@ final class HookClient {
     private Optional<Duration> notActive(TargetState target) {
         otherHookWaitsFor = Optional.of(target).filter(state -> HookRules.waitsForOtherHook(state, lastState));
         if (inactiveAttempts % ATTEMPTS_PER_READ == 0 || isStateDue) {
-            String actual = api.lifecycleState();
+            String actual = readState();
             lastState = actual;
             isStateDue = false;
             if (HookRules.isPastWaiting(target, actual)) {
@@ -179,6 +180,23 @@ final class HookClient {
         }
         inactiveAttempts++;
         return Optional.of(untilActive.nextPause());
+    }
+
+    private String readState() {
+        String actual = api.lifecycleState();
+        if (hook.kind() == Hook.Kind.TERMINATION && HookRules.awaitsTerminationHook(actual)) {
+            wasAwaited = true;
+        }
+        return actual;
+    }
+
+    /** The metadata service may not show yet that the instance waits for the group's real hook. */
+    private void readStateIfPossible() {
+        try {
+            readState();
+        } catch (RollcallException e) {
+            log.debug("cannot read the lifecycle state: " + e.getMessage());
+        }
     }
 
     private void restartPauses() {
@@ -204,6 +222,9 @@ final class HookClient {
             return Optional.empty();
         } catch (RollcallException e) {
             checkOutage.failed(e, "retrying");
+            if (hook.kind() == Hook.Kind.TERMINATION && HookErrors.isWrongHook(e) && !wasAwaited) {
+                readStateIfPossible();
+            }
             Duration pause = CHECK_RETRIES.delay(checkOutage.failures(), timeline.random());
             nextCheckAt = timeline.nanoTime() + pause.toNanos();
             return Optional.of(pause);
@@ -249,6 +270,11 @@ final class HookClient {
     /** Returns true if the hook was checked at least once, with any result. */
     boolean wasChecked() {
         return wasChecked;
+    }
+
+    /** Returns true if this is a termination hook, and the instance was seen waiting for such a hook. That wait may have timed out since. */
+    boolean wasAwaited() {
+        return wasAwaited;
     }
 
     /** Returns the error of the last check if the group has no such hook for this transition. */

@@ -135,10 +135,10 @@ final class HookDriver {
         wakeup.wake();
     }
 
-    /** Returns the error if the instance may wait for a termination hook, and its group does not have the named one. */
+    /** Returns the error if the instance has waited or may wait for a termination hook, and its group does not have the named one. */
     Optional<RollcallException> wrongTerminationHook() {
         return hooks.stream()
-                .filter(hook -> hook.pending(target.get(), Progress.IN_TRANSITION) != Action.NONE)
+                .filter(hook -> hook.wasAwaited() || hook.pending(target.get(), Progress.IN_TRANSITION) != Action.NONE)
                 .filter(hook -> !hook.isGroupWithoutTerminationHook())
                 .flatMap(hook -> hook.wrongHook().stream())
                 .findFirst();

@@ -66,6 +66,14 @@ final class HookRules {
         return (target.isWarmPool() ? IN_WARM_POOL : PAST_LAUNCH).contains(actual);
     }
 
+    /** Returns true if an instance in this lifecycle state waits for its termination hooks, or is about to. */
+    static boolean awaitsTerminationHook(String actual) {
+        return TargetState.ofActual(actual)
+                .filter(target -> action(Hook.Kind.TERMINATION, target, Progress.IN_TRANSITION) != Action.NONE)
+                .filter(target -> !isPastWaiting(target, actual))
+                .isPresent();
+    }
+
     /**
      * Returns true if a hook without an active action is not needed, because the instance enters the warm pool through another hook.
      *

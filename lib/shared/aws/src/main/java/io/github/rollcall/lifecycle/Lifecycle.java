@@ -138,7 +138,7 @@ public final class Lifecycle implements AutoCloseable {
         hooks.requireRecentReport(request);
     }
 
-    /** Returns the error if the instance may wait for a termination hook, and the last check found that its group lacks the named one. */
+    /** Returns the error if the instance has waited or may wait for a termination hook, and the last check found that its group lacks the named one. */
     public Optional<RollcallException> wrongTerminationHook() {
         return hooks.wrongTerminationHook();
     }
