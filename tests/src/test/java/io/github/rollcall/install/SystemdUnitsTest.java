@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,14 @@ class SystemdUnitsTest {
                     .filteredOn(line -> line.startsWith("RestartPreventExitStatus"))
                     .containsExactly("RestartPreventExitStatus=64");
         }
+    }
+
+    @Test
+    void theUnitOfAServerDeclaresItsStopTimeout() throws IOException {
+        UnitFile unit = UnitFile.shipped("server-with-presence.service");
+
+        assertThat(unit.words("TimeoutStopSec"))
+                .containsExactly(unit.environment(Map.of()).get("ROLLCALL_UNIT_STOP_TIMEOUT"));
     }
 
     /** The server's own user can often change its variables, and a program that runs as root would obey LD_PRELOAD. */

@@ -34,6 +34,7 @@ final class SettingsFile {
             "ROLLCALL_START_OPTIONS",
             "ROLLCALL_STATE_DIRECTORY",
             "ROLLCALL_UNIT",
+            "ROLLCALL_UNIT_STOP_TIMEOUT",
             "ROLLCALL_WATCH_OPTIONS",
             "TARGET_GROUP");
 

@@ -1,5 +1,6 @@
 package io.github.rollcall.elbpresence.targets;
 
+import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.ProcessEntry;
@@ -41,7 +42,9 @@ sealed interface ServiceManager {
         return isDirect
                 ? new Systemd(
                         !environment.getOrDefault("NOTIFY_SOCKET", "").isEmpty(),
-                        readsTimeout ? readStopTimeout(environment) : Optional.empty())
+                        readsTimeout
+                                ? readStopTimeout(environment).or(() -> declaredStopTimeout(environment))
+                                : Optional.empty())
                 : new Other();
     }
 
@@ -55,6 +58,20 @@ sealed interface ServiceManager {
         // Before version 248, only the parent and the session show it. An orphan of a script does not lead its session.
         return self.session() == self.pid()
                 && parent.filter(entry -> entry.name().equals("systemd")).isPresent();
+    }
+
+    /**
+     * dbus-daemon rejects a dynamic user, so {@code server-with-presence} repeats its timeout in a variable. Root could read the value,
+     * but that unit must run no command as root.
+     */
+    static Optional<Duration> declaredStopTimeout(Map<String, String> environment) {
+        String variable = "ROLLCALL_UNIT_STOP_TIMEOUT";
+        try {
+            return Optional.ofNullable(environment.get(variable)).map(Durations::parse);
+        } catch (IllegalArgumentException e) {
+            Log.of("systemd").warn("ignoring " + variable + ": " + e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /** This runs at the start, because the bus may already be down when the host shuts down. */
