@@ -4,7 +4,7 @@
 #   docker build -t etcd-presence --build-arg BUNDLE=etcd-presence-VERSION-linux-amd64 -f examples/docker/Dockerfile site/bundles
 #   docker run etcd-presence --help
 # BASE must have the bundle's architecture, and a C library at least as new as that of the machine that made the bundle.
-# For clustercron, BASE must also have /usr/bin/setsid. Otherwise every job exits with 126.
+# For clustercron and elb-presence, BASE must also have /usr/bin/setsid. Otherwise every command exits with 126.
 ARG BASE=debian:stable-slim
 FROM ${BASE} AS parts
 ARG BUNDLE

@@ -20,6 +20,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What is promised of elb-presence, where only a process can show it: signals, standard streams, a command. */
 @Order(3)
 class ElbPresenceProcessTest extends ElbPresenceScene {
+    private static ProcessHandle sleepOf(Run run) {
+        return run.handle()
+                .children()
+                .filter(child -> child.info().command().orElse("").endsWith("/sleep"))
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Test
     void aSignalDeregistersAndIsZero() {
         String web = moto.classic();
@@ -39,7 +47,7 @@ class ElbPresenceProcessTest extends ElbPresenceScene {
         String web = moto.classic();
         Run run = startedProcess("--elb", web, "--stop-timeout", "1h", "--", "sleep", "1000")
                 .says("ready");
-        ProcessHandle command = run.handle().children().findFirst().orElseThrow();
+        ProcessHandle command = sleepOf(run);
         aws.throttle("DeregisterInstancesFromLoadBalancer", ALWAYS);
         run.signal("TERM").says("stopping");
 
@@ -242,7 +250,7 @@ class ElbPresenceProcessTest extends ElbPresenceScene {
 
         run.exit();
 
-        assertThat(Files.readString(code)).isEqualTo("143");
+        assertThat(Files.readString(code)).isEqualTo("130");
         assertThat(moto.members(web)).isEmpty();
     }
 

@@ -110,7 +110,8 @@ class ThreadLimitTest extends ElbPresenceScene {
         metadata.spotNotice("terminate", Instant.now().plusSeconds(120));
         eventually(run, () -> !run.isAlive() || moto.members(web).isEmpty());
         assertThat(moto.members(web)).as("%s", run).isEmpty();
-        assertThat(run.handle().children()).as("%s", run).hasSize(1);
+        // The children are the server and the two shells of CommandGroup.
+        assertThat(run.handle().children()).as("%s", run).hasSize(3);
 
         Files.delete(folder.resolve("take"));
         run.says("out of service until the notice ends");

@@ -70,11 +70,9 @@ class StopRuleTest {
             boolean takesTurns,
             String afterExtension) {
         StopWaits waits = StopRule.choose(
-                new Given(soft, turns, duration(drain), duration(linger)),
+                new Given(soft, turns, duration(drain), duration(linger), Optional.empty()),
                 role,
-                manager.equals("other")
-                        ? new ServiceManager.Other()
-                        : new ServiceManager.Systemd(manager.equals("notify"), duration(limit)));
+                manager(manager, limit));
 
         assertThat(waits.softDrain().map(StopWaits.SoftDrain::timeout)).isEqualTo(duration(softWait));
         assertThat(waits.drainTimeout()).isEqualTo(duration(drain).orElse(Duration.ZERO));
@@ -82,6 +80,45 @@ class StopRuleTest {
         assertThat(waits.hasDefaultLinger()).isEqualTo(hasDefaultLinger);
         assertThat(waits.takesTurns()).isEqualTo(takesTurns);
         assertThat(waits.afterExtension()).isEqualTo(duration(afterExtension));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # role,       manager, limit, soft,    turns,   drain, linger, stop, deadline
+            RUNS_COMMAND, other,   ,      DEFAULT, DEFAULT, ,      ,       ,     5s
+            RUNS_COMMAND, other,   ,      DEFAULT, DEFAULT, ,      20s,    ,     25s
+            RUNS_COMMAND, systemd, 90s,   DEFAULT, DEFAULT, ,      ,       ,     45s
+            RUNS_COMMAND, systemd, ,      DEFAULT, DEFAULT, ,      ,       ,     5s
+            RUNS_COMMAND, notify,  90s,   DEFAULT, DEFAULT, ,      ,       ,
+            RUNS_COMMAND, other,   ,      DEFAULT, DEFAULT, 60s,   ,       ,
+            RUNS_COMMAND, other,   ,      DEFAULT, DEFAULT, ,      ,       90s,
+            RUNS_COMMAND, other,   ,      ON,      DEFAULT, ,      ,       ,
+            RUNS_COMMAND, other,   ,      OFF,     DEFAULT, ,      ,       ,
+            RUNS_COMMAND, other,   ,      DEFAULT, ON,      ,      ,       ,
+            ALONE,        other,   ,      DEFAULT, DEFAULT, ,      ,       ,
+            """)
+    void onlyADefaultStopWithoutAnExtensionHasADeadline(
+            Role role,
+            String manager,
+            String limit,
+            Choice soft,
+            Choice turns,
+            String drain,
+            String linger,
+            String stop,
+            String deadline) {
+        StopWaits waits = StopRule.choose(
+                new Given(soft, turns, duration(drain), duration(linger), duration(stop)),
+                role,
+                manager(manager, limit));
+
+        assertThat(waits.commandDeadline()).isEqualTo(duration(deadline));
+    }
+
+    private static ServiceManager manager(String kind, String limit) {
+        return kind.equals("other")
+                ? new ServiceManager.Other()
+                : new ServiceManager.Systemd(kind.equals("notify"), duration(limit));
     }
 
     @ParameterizedTest

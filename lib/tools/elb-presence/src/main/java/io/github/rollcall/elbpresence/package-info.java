@@ -20,6 +20,7 @@
  *   <li>A second restart during an outage of AWS is recognized: {@code OutageMark}. Tested by {@code RestartInOutageTest}.
  *   <li>Which processes of the command a stop signals, and in which order: {@code DescendantRule}. Tested by
  *       {@code DescendantRuleTest}, {@code SupervisedCommandTest}.
+ *   <li>Which signals to the tool's process group reach the command: {@code CommandGroup}. Tested by {@code ElbPresenceStopTest}.
  * </ul>
  */
 package io.github.rollcall.elbpresence;

@@ -128,6 +128,7 @@ public final class PresenceDaemon implements Participant {
                     + 1
                     + (waits.takesTurns() ? 1 : 0)
                     + (waits.afterExtension().isPresent() ? 1 : 0));
+            waits.commandDeadline().ifPresent(deadline -> start("command deadline", () -> stopCommandAfter(deadline)));
             command = Optional.of(new SupervisedCommand(commandLine, shutdown, wakeup.timeline(), wakeup::wake));
         }
         if (timing.isShippedUnit()) {
@@ -138,6 +139,28 @@ public final class PresenceDaemon implements Participant {
         ServiceSequence sequence = new ServiceSequence(lifecycle, policy, shutdown, wakeup, log);
         sequence.watchNotices(this, () -> {});
         return sequence.runDaemon(this, monitoring);
+    }
+
+    /** Stops the command in time for its manager. The departure continues, so a failing deregistration is still retried. */
+    private void stopCommandAfter(Duration deadline) {
+        Period.until(shutdown, wakeup.timeline()).sleep(Timeline.FOREVER);
+        if (!new Period(wakeup, () -> hasLeft || !isServing()).sleep(deadline)
+                || shutdown.signal().isEmpty()
+                || isDrainingForHook()) {
+            return;
+        }
+        if (!activities.stream().allMatch(activity -> activity instanceof TargetRoute route && route.hadTraffic())) {
+            log.warn(
+                    "AWS has not confirmed the deregistration; stopping the command, so requests may fail",
+                    "after",
+                    deadline);
+        }
+        command.ifPresent(SupervisedCommand::terminate);
+    }
+
+    /** A termination hook needs the whole drain. */
+    private boolean isDrainingForHook() {
+        return lifecycle.hasTerminationHook() && lifecycle.presence() instanceof Presence.Absent;
     }
 
     /** The units' script {@code watch-turn.sh} does nothing if this file names the unit's current run. */

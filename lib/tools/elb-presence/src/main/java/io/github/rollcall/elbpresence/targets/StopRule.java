@@ -2,8 +2,6 @@ package io.github.rollcall.elbpresence.targets;
 
 import io.github.rollcall.elbpresence.targets.StopWaits.SoftDrain;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -35,7 +33,12 @@ final class StopRule {
     }
 
     /** The options of the command line. A duration is empty unless it is given. */
-    record Given(Choice softDrain, Choice takeTurns, Optional<Duration> drainTimeout, Optional<Duration> linger) {}
+    record Given(
+            Choice softDrain,
+            Choice takeTurns,
+            Optional<Duration> drainTimeout,
+            Optional<Duration> linger,
+            Optional<Duration> stopTimeout) {}
 
     private StopRule() {}
 
@@ -43,17 +46,34 @@ final class StopRule {
         boolean takesTurns = given.takeTurns == Choice.ON
                 || (role == Role.FOLLOWS_SERVICE && given.takeTurns == Choice.DEFAULT && given.softDrain != Choice.OFF);
         Optional<SoftDrain> softDrain = softDrain(given, role, manager);
-        Optional<Duration> afterExtension =
-                isSoft(given, role) && manager instanceof ServiceManager.Systemd systemd && systemd.canExtend()
-                        ? Optional.of(systemd.stopTimeout().orElse(USUAL_STOP_TIMEOUT))
-                        : Optional.empty();
+        Optional<Duration> afterExtension = isSoft(given, role) ? afterExtension(manager) : Optional.empty();
         return new StopWaits(
                 given.drainTimeout.orElse(Duration.ZERO),
                 softDrain,
                 given.linger.orElse(Duration.ZERO),
                 given.linger.isEmpty() && role != Role.ALONE && afterExtension.isPresent(),
                 takesTurns,
-                afterExtension);
+                afterExtension,
+                commandDeadline(given, role, manager));
+    }
+
+    private static Optional<Duration> afterExtension(ServiceManager manager) {
+        return switch (manager) {
+            case ServiceManager.Other() -> Optional.empty();
+            case ServiceManager.Systemd(boolean canExtend, Optional<Duration> stopTimeout) ->
+                canExtend ? Optional.of(stopTimeout.orElse(USUAL_STOP_TIMEOUT)) : Optional.empty();
+        };
+    }
+
+    /** By default, a slow AWS must not use up the time that the command needs before the manager kills it. */
+    private static Optional<Duration> commandDeadline(Given given, Role role, ServiceManager manager) {
+        boolean isDefault = given.softDrain == Choice.DEFAULT
+                && !isRequested(given)
+                && given.drainTimeout.isEmpty()
+                && given.stopTimeout.isEmpty();
+        return role == Role.RUNS_COMMAND && isDefault
+                ? timeToLeave(manager).map(given.linger.orElse(Duration.ZERO)::plus)
+                : Optional.empty();
     }
 
     private static boolean isRequested(Given given) {
@@ -79,13 +99,21 @@ final class StopRule {
     }
 
     private static Duration defaultDrain(ServiceManager manager) {
-        if (!(manager instanceof ServiceManager.Systemd systemd)) {
-            return SHORT_DRAIN;
-        }
-        return systemd.canExtend()
-                ? FULL_DRAIN
-                : systemd.stopTimeout()
-                        .map(limit -> Collections.min(List.of(FULL_DRAIN, Duration.ofMillis(limit.toMillis() / 2))))
-                        .orElse(SHORT_DRAIN);
+        return timeToLeave(manager)
+                .filter(time -> time.compareTo(FULL_DRAIN) < 0)
+                .orElse(FULL_DRAIN);
+    }
+
+    /** Returns the departure's share of the manager's timeout, or nothing if that timeout is extended. */
+    private static Optional<Duration> timeToLeave(ServiceManager manager) {
+        return switch (manager) {
+            case ServiceManager.Other() -> Optional.of(SHORT_DRAIN);
+            case ServiceManager.Systemd(boolean canExtend, Optional<Duration> stopTimeout) ->
+                canExtend
+                        ? Optional.empty()
+                        : Optional.of(stopTimeout
+                                .map(limit -> Duration.ofMillis(limit.toMillis() / 2))
+                                .orElse(SHORT_DRAIN));
+        };
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * @param hasDefaultLinger whether the departure from a Network Load Balancer lasts until its default linger has passed since the
  *     deregistration
  * @param afterExtension how long systemd must still wait after the departure, or nothing if the stop timeout is not extended
+ * @param commandDeadline the time after a stop signal at which the command is stopped even if the instance has not left
  */
 @NullMarked
 public record StopWaits(
@@ -24,7 +25,8 @@ public record StopWaits(
         Duration linger,
         boolean hasDefaultLinger,
         boolean takesTurns,
-        Optional<Duration> afterExtension) {
+        Optional<Duration> afterExtension,
+        Optional<Duration> commandDeadline) {
     /**
      * A wait that may end before the drain.
      *

@@ -14,7 +14,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The timeouts and intervals of elb-presence. Use it as a {@code @Mixin}. */
 @NullMarked
@@ -84,6 +86,10 @@ public final class TimingOptions extends OptionGroup {
 
     public Duration reassertInterval = NEVER;
 
+    /** This is null if the options are not part of a command line. */
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec spec;
+
     /** Creates the options with their defaults. */
     public TimingOptions() {}
 
@@ -131,7 +137,12 @@ public final class TimingOptions extends OptionGroup {
     }
 
     private StopRule.Given given(Choice soft, Choice turns) {
-        return new StopRule.Given(soft, turns, Optional.ofNullable(drainTimeout), Optional.ofNullable(linger));
+        Optional<Duration> givenStopTimeout = Optional.ofNullable(spec)
+                .map(command -> command.commandLine().getParseResult())
+                .filter(parsed -> parsed.hasMatchedOption("--stop-timeout"))
+                .map(_ -> stopTimeout);
+        return new StopRule.Given(
+                soft, turns, Optional.ofNullable(drainTimeout), Optional.ofNullable(linger), givenStopTimeout);
     }
 
     private static Choice choice(boolean isOn, boolean isOff) {
