@@ -91,7 +91,7 @@ class DaemonDefaultTest {
             String options, String states, String expected, int warnings) {
         parse(options);
         leave.useDaemonDefault(identity);
-        HookNotices implied = HookNotices.of(hooks);
+        HookNotices implied = HookNotices.of(hooks.launchHook(), hooks.terminationHook());
         NoticeReader reader = leave.reader(this::read, implied.leaveOn(), implied.read(), Timeline.system());
         StringJoiner presences = new StringJoiner(" ");
 

@@ -98,7 +98,7 @@ public final class HookOptions extends OptionGroup {
         List<HookClient> clients = hooks.values().stream()
                 .map(hook -> new HookClient(hook, api, timeline))
                 .toList();
-        HookNotices notices = HookNotices.of(this);
+        HookNotices notices = HookNotices.of(launchHook(), terminationHook());
         return new Lifecycle(
                 leave.reader(metadata, notices.leaveOn(), notices.read(), timeline),
                 clients,

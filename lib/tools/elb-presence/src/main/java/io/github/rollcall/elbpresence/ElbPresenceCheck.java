@@ -19,7 +19,6 @@ import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.elbpresence.turn.TurnRule;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
-import io.github.rollcall.lifecycle.Reason;
 import io.github.rollcall.lifecycle.internal.HookChecks;
 import io.github.rollcall.lifecycle.internal.NoticeChecks;
 import io.github.rollcall.lifecycle.internal.OtherLaunchHooks;
@@ -170,7 +169,7 @@ public final class ElbPresenceCheck {
         return new DrainLimits(
                 waits.longestDrain(),
                 waits.linger(),
-                leave.isGiven() && leave.reasons().contains(Reason.SPOT),
+                NoticeChecks.namesSpot(leave),
                 waits.softDrain().isPresent() ? DrainLimits.SoftDrain.ON : DrainLimits.SoftDrain.OFF);
     }
 

@@ -29,7 +29,6 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.internal.EtcdChecks;
-import io.github.rollcall.lifecycle.Reason;
 import io.github.rollcall.lifecycle.internal.HookChecks;
 import io.github.rollcall.lifecycle.internal.NoticeChecks;
 import io.github.rollcall.lifecycle.internal.TargetKind;
@@ -267,8 +266,7 @@ public final class EtcdPresenceCheck {
                             .map(hook -> new DrainLimits(
                                     draining.timeout(),
                                     draining.linger().of(Stream.of(TargetKind.ORDINARY)),
-                                    drain.leave().isGiven()
-                                            && drain.leave().reasons().contains(Reason.SPOT))));
+                                    NoticeChecks.namesSpot(drain.leave()))));
         }
     }
 }

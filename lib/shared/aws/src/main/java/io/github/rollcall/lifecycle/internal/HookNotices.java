@@ -1,7 +1,7 @@
 package io.github.rollcall.lifecycle.internal;
 
-import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.Reason;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,9 +17,10 @@ public record HookNotices(Set<Reason> leaveOn, Set<Reason> read) {
      * A termination hook implies leaving on a scale-in. A launch hook only needs the target state, because the instance waits again when
      * it leaves a warm pool.
      */
-    public static HookNotices of(HookOptions hooks) {
+    public static HookNotices of(Optional<String> launchHook, Optional<String> terminationHook) {
         Set<Reason> scaleIn = Set.of(Reason.SCALE_IN);
         return new HookNotices(
-                hooks.terminationHook().isPresent() ? scaleIn : Set.of(), hooks.isEnabled() ? scaleIn : Set.of());
+                terminationHook.isPresent() ? scaleIn : Set.of(),
+                launchHook.isPresent() || terminationHook.isPresent() ? scaleIn : Set.of());
     }
 }

@@ -20,10 +20,19 @@ import org.jspecify.annotations.NullMarked;
 public final class NoticeChecks {
     private NoticeChecks() {}
 
+    /**
+     * Returns true if a check must compare the drain with a Spot notice. A daemon's default does not count, because it also applies to
+     * On-Demand Instances.
+     */
+    public static boolean namesSpot(LeaveOptions leave) {
+        return leave.isGiven() && leave.reasons().contains(Reason.SPOT);
+    }
+
     /** Adds a row for each notice that the options need. For {@code --instance-id}, hooks can read the state from Auto Scaling instead. */
     public static void add(Checklist list, IdentityOptions identity, LeaveOptions leave, HookOptions hooks) {
-        Set<Reason> forHooks =
-                identity.isInstanceIdGiven() ? Set.of() : HookNotices.of(hooks).read();
+        Set<Reason> forHooks = identity.isInstanceIdGiven()
+                ? Set.of()
+                : HookNotices.of(hooks.launchHook(), hooks.terminationHook()).read();
         Set<Reason> reasons = EnumSet.noneOf(Reason.class);
         reasons.addAll(leave.reasons());
         reasons.addAll(forHooks);

@@ -18,7 +18,6 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.status.HealthOnDemand;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
-import io.github.rollcall.lifecycle.Reason;
 import io.github.rollcall.lifecycle.internal.HookChecks;
 import io.github.rollcall.lifecycle.internal.NoticeChecks;
 import io.github.rollcall.loadbalancer.Member;
@@ -197,7 +196,7 @@ public final class AnnounceCheck {
                     .drain(new DrainLimits(
                             waitsForDrain ? waits.drainTimeout() : Duration.ZERO,
                             waitsForDrain ? waits.linger().of(key.balancer()) : Duration.ZERO,
-                            leave.isGiven() && leave.reasons().contains(Reason.SPOT)));
+                            NoticeChecks.namesSpot(leave)));
         });
     }
 
