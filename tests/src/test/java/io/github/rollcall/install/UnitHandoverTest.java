@@ -2,8 +2,9 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.lifecycle.internal.TargetKind;
-import io.github.rollcall.membership.internal.KeyLinger;
+import io.github.rollcall.lifecycle.Presence;
+import io.github.rollcall.lifecycle.Reason;
+import io.github.rollcall.tool.internal.AbsentStatus;
 import io.github.rollcall.tool.internal.KeyStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,7 +110,6 @@ class UnitHandoverTest {
             temporary Start=FAIL                | ''
             own Type=simple                     | a drop-in has changed Type=
             own TimeoutStopUSec=52s             | TimeoutStopSec= does not exceed 52 seconds
-            own StatusText=absent: spot         | the instance has a notice
             """)
     void anyOtherStopWithdrawsTheKeys(String scene, String reason) throws IOException {
         for (StandInHost host : bothUnits("", scene)) {
@@ -118,19 +117,24 @@ class UnitHandoverTest {
         }
     }
 
-    @Test
-    void theOptionsOfAProcessThatReportsNoTimesMustFitIntoTheStopTimeout() throws IOException {
-        for (StandInHost host : bothUnits("--ttl 2m --linger 1m", "own StatusText=announced a")) {
-            assertWithdraws(host, "TimeoutStopSec= does not exceed 182 seconds");
+    @ParameterizedTest
+    @CsvSource({"announced a", "a; ttl=$(false)s linger=1s"})
+    void aProcessThatReportsNoTimesWithdrawsItsKeys(String status) throws IOException {
+        for (StandInHost host : bothUnits("", "own StatusText=" + status)) {
+            assertWithdraws(host, "the tool has not reported its TTL and its linger");
         }
     }
 
     @Test
-    void theScriptKnowsTheLongestDefaultLinger() throws IOException {
-        long longest = KeyLinger.byTarget().of(Stream.of(TargetKind.values())).toSeconds();
-
-        assertThat(UnitFile.scriptsOf("lbmanager").values())
-                .anyMatch(script -> script.contains("\nlongest_default_linger=" + longest + "\n"));
+    void theScriptRecognizesTheStatusOfANotice() throws IOException {
+        for (Reason reason : Reason.values()) {
+            String status = new Presence.Absent(reason, "a notice", null).describe();
+            assertThat(AbsentStatus.matches(status)).isTrue();
+            for (StandInHost host : bothUnits("", "own StatusText=" + status)) {
+                assertWithdraws(host, "the instance has a notice");
+            }
+        }
+        assertThat(AbsentStatus.matches(STATUS)).isFalse();
     }
 
     @Test
@@ -154,11 +158,6 @@ class UnitHandoverTest {
             ''                      | published: a; ttl=20s linger=0s        | 180s         | 22
             ''                      | announced a; ttl=15s linger=150s       | 180s         | 167
             --ttl 1m --linger 1m    | announced a; ttl=120s linger=5s        | 180s         | 127
-            # A process of 0.19.0 reports no times.
-            --ttl 20s               | published: a                           | 180s         | 172
-            --linger 30s --ttl 20s  | announced a                            | 90s          | 89
-            --ttl=2m --linger=200s  | announced a                            | 400s         | 322
-            --ttl 20s               | a; ttl=$(false)s linger=1s             | 180s         | 172
             """)
     void theTemporaryUnitCoversTheTtlAndTheLinger(String options, String status, String timeout, int seconds)
             throws IOException {

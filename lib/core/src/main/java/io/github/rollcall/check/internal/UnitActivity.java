@@ -1,5 +1,6 @@
 package io.github.rollcall.check.internal;
 
+import io.github.rollcall.tool.internal.AbsentStatus;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,7 +19,7 @@ public enum UnitActivity {
 
     static UnitActivity of(LoadedUnit unit) {
         return switch (unit.text("ActiveState")) {
-            case "active" -> unit.text("StatusText").startsWith("absent") ? NOT_SERVING : SERVING;
+            case "active" -> AbsentStatus.matches(unit.text("StatusText")) ? NOT_SERVING : SERVING;
             case "failed" -> FAILED;
             case "activating", "deactivating" -> "success".equals(unit.text("Result")) ? NOT_SERVING : FAILED;
             default -> NOT_SERVING;

@@ -1,15 +1,15 @@
 #!/bin/sh
-# Usage: hand-over.sh UNIT SERVICE DEFAULT_TTL_SECONDS [--only-while-active]
+# Usage: hand-over.sh UNIT SERVICE UNUSED [--only-while-active]
 # Leaves the keys in etcd for the next process, if only this unit restarts. Runs as root in ExecStop=.
 # The tool does not handle SIGUSR1, so that signal ends it before it can withdraw its keys.
 # If this script sends no signal, systemd sends SIGTERM, and the tool withdraws the keys as usual.
-# The tool reports its TTL and its linger in the unit's status. DEFAULT_TTL_SECONDS applies only if the status has neither.
+# The tool reports its TTL and its linger in the unit's status. UNUSED stays in the units,
+# because systemd can abandon a running command if a reload changes its line.
 # SERVICE gets the traffic of the keys. With --only-while-active, the keys are withdrawn if SERVICE is not active.
 
 PATH=/usr/bin:/bin
-unit=$1 service=$2 default_ttl=$3 condition=${4-}
+unit=$1 service=$2 condition=${4-}
 handover="/run/rollcall-handover-$unit"
-longest_default_linger=150
 
 # Prints a property of this unit.
 show() {
@@ -36,28 +36,6 @@ seconds() {
   systemd-analyze timespan "$1" 2>/dev/null | sed -n "2s/.*: \(.*\)....../\1/p" | grep . || echo "$2"
 }
 
-# Prints the option $1 of the running tool in seconds, or the default $2.
-seconds_of_option() {
-  # shellcheck disable=SC2020 # Both separators become a newline.
-  seconds "$(tr "\0=" "\n\n" <"/proc/$MAINPID/cmdline" | grep -x -A 1 -e "$1" | tail -n 1)" "$2"
-}
-
-# Sets drain to the seconds for which the old keys can get traffic, including a margin.
-measure_drain() {
-  reported=$(show StatusText | sed -n "s/.*; ttl=\([0-9]\{1,9\}\)s linger=\([0-9]\{1,9\}\)s$/\1 \2/p")
-  if [ -n "$reported" ]; then
-    drain=$((${reported% *} + ${reported#* } + 2))
-    return
-  fi
-  # After an upgrade from 0.19.0, the old process reports nothing, and its targets are unknown.
-  # Allow for the slowest target, as far as the stop timeout permits.
-  ttl=$(seconds_of_option --ttl "$default_ttl")
-  drain=$((ttl + $(seconds_of_option --linger 0) + 2))
-  slowest=$((ttl + longest_default_linger + 2))
-  [ "$slowest" -lt "$stop_timeout" ] || slowest=$((stop_timeout - 1))
-  [ "$drain" -ge "$slowest" ] || drain=$slowest
-}
-
 withdraw_because() {
   echo "withdrawing the keys, because $1"
   exit 0
@@ -79,14 +57,17 @@ guard_service() {
 
 restarts_alone || exit 0
 stop_timeout=$(seconds "$(show TimeoutStopUSec)" 180)
-measure_drain
+reported=$(show StatusText | sed -n "s/.*; ttl=\([0-9]\{1,9\}\)s linger=\([0-9]\{1,9\}\)s$/\1 \2/p")
 
 # A later ExecStop= would expect a running tool. With another Type=, the file would be deleted before the next process is ready.
 show ExecStop | tail -n 1 | grep -qF /hand-over.sh || withdraw_because "a drop-in has added ExecStop="
 show Type | grep -q notify || withdraw_because "a drop-in has changed Type="
-[ "$drain" -lt "$stop_timeout" ] || withdraw_because "TimeoutStopSec= does not exceed $drain seconds"
-# After a notice, the status that the tool reports to systemd begins with "absent".
+# After a notice, the status that the tool reports to systemd begins with "absent". AbsentStatus defines that word.
 ! show StatusText | grep -q "^absent" || withdraw_because "the instance has a notice"
+[ -n "$reported" ] || withdraw_because "the tool has not reported its TTL and its linger"
+# The old keys can get traffic for this many seconds, including a margin.
+drain=$((${reported% *} + ${reported#* } + 2))
+[ "$drain" -lt "$stop_timeout" ] || withdraw_because "TimeoutStopSec= does not exceed $drain seconds"
 
 # Check again after a second, because the job of another unit can arrive later than the job of this unit.
 if guard_service && sleep 1 && restarts_alone; then

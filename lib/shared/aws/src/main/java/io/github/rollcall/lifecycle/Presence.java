@@ -1,5 +1,6 @@
 package io.github.rollcall.lifecycle;
 
+import io.github.rollcall.tool.internal.AbsentStatus;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ public sealed interface Presence {
 
         /** Returns the reason, the detail and the deadline in one line. */
         public String describe() {
-            return "absent (" + reason + "): " + detail + (deadline == null ? "" : ", deadline " + deadline);
+            return AbsentStatus.of("(" + reason + "): " + detail + (deadline == null ? "" : ", deadline " + deadline));
         }
     }
 }
