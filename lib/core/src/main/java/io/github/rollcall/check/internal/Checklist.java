@@ -175,15 +175,15 @@ public final class Checklist {
     }
 
     private <P, T> Fact<T> start(String name, Fact<P> needed, Function<P, Outcome<T>> check) {
-        CompletableFuture<Outcome<T>> outcome = needed.state().thenCompose(state -> {
-            if (state instanceof Fact.Known<P> known) {
-                return workers.submit(
-                        () -> check.apply(known.value()),
+        CompletableFuture<Outcome<T>> outcome = needed.state().thenCompose(state -> switch (state) {
+            case Fact.Known<P>(P value) ->
+                workers.submit(
+                        () -> check.apply(value),
                         failure -> new Outcome<T>(new Fact.Unknown<>(name), Optional.of(failure)));
-            }
-            String cause = ((Fact.Unknown<P>) state).failedCheck();
-            return CompletableFuture.completedFuture(new Outcome<T>(
-                    new Fact.Unknown<>(cause), Optional.of(Finding.notChecked("the check '" + cause + "' failed"))));
+            case Fact.Unknown<P>(String cause) ->
+                CompletableFuture.completedFuture(new Outcome<T>(
+                        new Fact.Unknown<>(cause),
+                        Optional.of(Finding.notChecked("the check '" + cause + "' failed"))));
         });
         entries.add(() -> outcome.join().finding().stream()
                 .map(finding -> new Report.Row(name, finding))

@@ -39,18 +39,22 @@ public final class Fact<T> {
 
     /** Returns a fact that is known once both facts are known. The function must be quick and must not throw. */
     public <U, R> Fact<R> and(Fact<U> other, BiFunction<T, U, R> combine) {
-        return new Fact<>(state.thenCombine(other.state, (own, theirs) -> {
-            if (own instanceof Known<T> first && theirs instanceof Known<U> second) {
-                return new Known<>(combine.apply(first.value(), second.value()));
-            }
-            return new Unknown<>((own instanceof Unknown<T> unknown ? unknown : (Unknown<U>) theirs).failedCheck());
+        return new Fact<>(state.thenCombine(other.state, (own, theirs) -> switch (own) {
+            case Unknown<T>(String failedCheck) -> new Unknown<>(failedCheck);
+            case Known<T>(T first) ->
+                switch (theirs) {
+                    case Unknown<U>(String failedCheck) -> new Unknown<>(failedCheck);
+                    case Known<U>(U second) -> new Known<>(combine.apply(first, second));
+                };
         }));
     }
 
     /** Returns a fact that is always known, and is empty if this one is unknown. Use it for a value that a check can do without. */
     public Fact<Optional<T>> optional() {
-        return new Fact<>(state.thenApply(
-                own -> new Known<>(own instanceof Known<T> known ? Optional.of(known.value()) : Optional.<T>empty())));
+        return new Fact<>(state.thenApply(own -> switch (own) {
+            case Known<T>(T value) -> new Known<>(Optional.of(value));
+            case Unknown<T> _ -> new Known<>(Optional.<T>empty());
+        }));
     }
 
     CompletableFuture<State<T>> state() {

@@ -130,10 +130,10 @@ final class NoticePoller {
     private void announce(Presence next, Consumer<Presence> changed) {
         if (!next.equals(announced)) {
             announced = next;
-            if (next instanceof Absent absent) {
-                log.info("notice: " + absent.detail(), "reason", absent.reason(), "deadline", absent.deadline());
-            } else {
-                log.info("the notice has ended");
+            switch (next) {
+                case Absent absent ->
+                    log.info("notice: " + absent.detail(), "reason", absent.reason(), "deadline", absent.deadline());
+                case Presence.Present() -> log.info("the notice has ended");
             }
             changed.accept(next);
         }

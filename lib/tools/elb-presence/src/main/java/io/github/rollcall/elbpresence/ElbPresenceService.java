@@ -141,12 +141,12 @@ public final class ElbPresenceService {
      */
     public int dryRunRegistration(List<String> command) {
         String then = command.isEmpty() ? "" : " and run " + String.join(" ", command);
-        if (lifecycle.readOnce(shutdown) instanceof Presence.Absent absent) {
-            System.out.println(
-                    "would stay out of all of these" + then + "; the instance is " + absent.describe() + ":");
-        } else {
-            System.out.println("would register with all of these" + then + ":");
-        }
+        System.out.println(
+                switch (lifecycle.readOnce(shutdown)) {
+                    case Presence.Absent absent ->
+                        "would stay out of all of these" + then + "; the instance is " + absent.describe() + ":";
+                    case Presence.Present() -> "would register with all of these" + then + ":";
+                });
         int code = printStatus();
         lifecycle.checkHooks();
         return code;

@@ -1,6 +1,16 @@
 package io.github.rollcall.lifecycle.internal;
 
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Drained;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Misconfigured;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.NeverRegistered;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Presumed;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.RegisteredAgain;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.StillDraining;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.TimedOut;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Unknown;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Withdrawn;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -59,35 +69,47 @@ public record LeavePolicy(
 
     /** Returns true if the outcome allows a hook to be completed. A termination hook must also cover the drain. */
     static boolean isOut(LeaveOutcome outcome, boolean hasTerminationHook) {
-        return outcome instanceof LeaveOutcome.Drained
-                || outcome instanceof LeaveOutcome.NeverRegistered
-                || isUnobserved(outcome)
-                || (isUnawaited(outcome) && !hasTerminationHook);
+        return switch (outcome) {
+            case Drained _, NeverRegistered _, Presumed _, TimedOut _ -> true;
+            case Withdrawn _, StillDraining _ -> !hasTerminationHook;
+            case RegisteredAgain _, Unknown _, Misconfigured _ -> false;
+        };
     }
 
     /** Returns true if the withdrawal is accepted, and the tool has chosen not to wait for the end of the drain. */
     static boolean isUnawaited(LeaveOutcome outcome) {
-        return outcome instanceof LeaveOutcome.Withdrawn || outcome instanceof LeaveOutcome.StillDraining;
+        return switch (outcome) {
+            case Withdrawn _, StillDraining _ -> true;
+            case Drained _, NeverRegistered _, Presumed _, TimedOut _, RegisteredAgain _, Unknown _, Misconfigured _ ->
+                false;
+        };
     }
 
     static boolean isUnobserved(LeaveOutcome outcome) {
-        return outcome instanceof LeaveOutcome.Presumed || outcome instanceof LeaveOutcome.TimedOut;
+        return switch (outcome) {
+            case Presumed _, TimedOut _ -> true;
+            case Drained _,
+                    NeverRegistered _,
+                    Withdrawn _,
+                    StillDraining _,
+                    RegisteredAgain _,
+                    Unknown _,
+                    Misconfigured _ -> false;
+        };
     }
 
     /** Returns the exit code. A command exits with the code of the cause, and a daemon with 75. */
     int exitCode(LeaveOutcome outcome, Mode mode) {
-        if (outcome instanceof LeaveOutcome.Unknown unknown) {
-            int code = unknown.cause().exit();
-            boolean isKept = code == ExitCode.SOFTWARE
-                    || (mode == Mode.COMMAND && !unknown.cause().isTransient());
-            return isKept ? code : ExitCode.TEMPORARY;
-        }
-        if (outcome instanceof LeaveOutcome.Misconfigured wrong) {
+        return switch (outcome) {
+            case Drained _, NeverRegistered _, Withdrawn _, StillDraining _ -> ExitCode.OK;
+            case Presumed _, TimedOut _ -> unobservedDrain == UnobservedDrain.FAILS ? ExitCode.TEMPORARY : ExitCode.OK;
+            case RegisteredAgain _ -> ExitCode.TEMPORARY;
+            case Unknown(RollcallException cause) -> {
+                boolean isKept = cause.exit() == ExitCode.SOFTWARE || (mode == Mode.COMMAND && !cause.isTransient());
+                yield isKept ? cause.exit() : ExitCode.TEMPORARY;
+            }
             // A daemon undoes its own registrations, and it cannot have made one there.
-            return mode == Mode.COMMAND ? wrong.cause().exit() : ExitCode.OK;
-        }
-        boolean hasFailed = outcome instanceof LeaveOutcome.RegisteredAgain
-                || (isUnobserved(outcome) && unobservedDrain == UnobservedDrain.FAILS);
-        return hasFailed ? ExitCode.TEMPORARY : ExitCode.OK;
+            case Misconfigured(RollcallException cause) -> mode == Mode.COMMAND ? cause.exit() : ExitCode.OK;
+        };
     }
 }

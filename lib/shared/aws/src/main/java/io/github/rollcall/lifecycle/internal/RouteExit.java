@@ -1,6 +1,15 @@
 package io.github.rollcall.lifecycle.internal;
 
 import io.github.rollcall.aws.internal.Polling;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Drained;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Misconfigured;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.NeverRegistered;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Presumed;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.RegisteredAgain;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.StillDraining;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.TimedOut;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Unknown;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Withdrawn;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -62,7 +71,7 @@ final class RouteExit {
         LeaveOutcome before = state.outcome();
         state = state.rechecking();
         startAttempt(period, afterwards, () -> {
-            if (before instanceof LeaveOutcome.Misconfigured) {
+            if (before instanceof Misconfigured) {
                 retryMisconfigured(period);
             } else {
                 recheck(period);
@@ -80,7 +89,7 @@ final class RouteExit {
                 attempt.run();
             } catch (RuntimeException | Error e) {
                 RollcallException cause = new RollcallException(Tool.internalError(log, e), "internal error");
-                state = state.after(new LeaveOutcome.Unknown(cause));
+                state = state.after(new Unknown(cause));
             }
             state = state.finished();
             afterwards.run();
@@ -95,7 +104,7 @@ final class RouteExit {
 
     private void retryMisconfigured(Period period) {
         withdrawAndDrain(period);
-        if (!(state.latest() instanceof LeaveOutcome.Misconfigured) && hadTraffic()) {
+        if (!(state.latest() instanceof Misconfigured) && hadTraffic()) {
             state = state.drainingAgain();
         }
     }
@@ -119,7 +128,7 @@ final class RouteExit {
             withdrawAndDrain(period);
         } else {
             log.info("the instance is not drained any more; waiting again");
-            state = state.after(new LeaveOutcome.Withdrawn());
+            state = state.after(new Withdrawn());
             drainUntilOut(period);
         }
     }
@@ -161,16 +170,14 @@ final class RouteExit {
     private boolean withdraw(Period period) {
         LeaveOutcome result = withdrawal.run(period);
         state = state.afterWithdrawal(result, triggers.now());
-        return result instanceof LeaveOutcome.Withdrawn;
+        return result instanceof Withdrawn;
     }
 
     /** Under a notice, it undoes each registration that another client makes during the drain. */
     private void drainUntilOut(Period period) {
         do {
             drain(period);
-            if (!(state.latest() instanceof LeaveOutcome.RegisteredAgain)
-                    || !triggers.isUnderNotice()
-                    || period.isOver()) {
+            if (!(state.latest() instanceof RegisteredAgain) || !triggers.isUnderNotice() || period.isOver()) {
                 return;
             }
             log.warn(REGISTERED_AGAIN);
@@ -183,7 +190,7 @@ final class RouteExit {
             logIfUnobserved(state.latest(), drainTimeout());
         }
         if (state.isDrainUnfinished() && !limits.isServing()) {
-            state = state.after(new LeaveOutcome.Drained());
+            state = state.after(new Drained());
         }
     }
 
@@ -198,7 +205,7 @@ final class RouteExit {
         LeaveOutcome result = route.observeSoftly(wanted, timeout.get(), triggers);
         state = state.waitEnds(triggers.now()).after(result);
         logIfUnobserved(result, timeout.get());
-        return !(result instanceof LeaveOutcome.Withdrawn);
+        return !(result instanceof Withdrawn);
     }
 
     private void observe(Period wanted) {
@@ -212,19 +219,25 @@ final class RouteExit {
     }
 
     private void logIfUnobserved(LeaveOutcome result, Duration timeout) {
-        if (result instanceof LeaveOutcome.Presumed presumed) {
-            log.warn("the drain could not be confirmed; continuing", "reason", presumed.reason());
-        } else if (result instanceof LeaveOutcome.TimedOut late) {
-            if (limits.policy().unobservedDrain() == LeavePolicy.UnobservedDrain.FAILS) {
+        switch (result) {
+            case Presumed(String reason) -> log.warn("the drain could not be confirmed; continuing", "reason", reason);
+            case TimedOut(String reason)
+            when limits.policy().unobservedDrain() == LeavePolicy.UnobservedDrain.FAILS ->
                 log.error(
                         "not drained in " + Durations.format(timeout) + "; see docs/lifecycle.md#choosing-the-timeouts",
                         "last",
-                        late.reason());
-            } else {
-                log.warn("not drained after --drain-timeout; continuing", "after", timeout, "reason", late.reason());
-            }
-        } else if (result instanceof LeaveOutcome.Withdrawn && !limits.isServing()) {
-            log.info("stopped waiting for the drain because the command has exited");
+                        reason);
+            case TimedOut(String reason) ->
+                log.warn("not drained after --drain-timeout; continuing", "after", timeout, "reason", reason);
+            case Withdrawn _
+            when !limits.isServing() -> log.info("stopped waiting for the drain because the command has exited");
+            case Withdrawn _,
+                    Drained _,
+                    NeverRegistered _,
+                    StillDraining _,
+                    RegisteredAgain _,
+                    Unknown _,
+                    Misconfigured _ -> {}
         }
     }
 
@@ -239,7 +252,7 @@ final class RouteExit {
 
     /** A linger would prolong an outage, as the wait for the drain would. */
     boolean needsLinger() {
-        return hadTraffic() && state.outcome() != LeaveOutcome.StillDraining.TARGET_EMPTY;
+        return hadTraffic() && state.outcome() != StillDraining.TARGET_EMPTY;
     }
 
     /** Returns the longer of the policy's linger and the route's own. */
@@ -248,7 +261,7 @@ final class RouteExit {
     }
 
     void logAbandoned() {
-        String left = state.latest() instanceof LeaveOutcome.Withdrawn ? "draining" : "registered";
+        String left = state.latest() instanceof Withdrawn ? "draining" : "registered";
         log.error("timed out waiting for AWS; the instance may still be " + left);
     }
 }

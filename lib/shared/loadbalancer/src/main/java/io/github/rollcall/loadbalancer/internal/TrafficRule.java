@@ -42,11 +42,12 @@ public final class TrafficRule {
 
     /** Returns the state that a reading proves. */
     public static TrafficState judge(Reading reading, Set<Premise> premises) {
-        if (reading instanceof Reading.Listed listed) {
-            return judge(listed.health(), premises);
-        }
-        boolean isDeleted = reading instanceof Reading.Missing && premises.contains(Premise.FOUND_EARLIER);
-        return isDeleted ? TrafficState.DRAINED : TrafficState.UNKNOWN;
+        return switch (reading) {
+            case Reading.Listed(MemberHealth health) -> judge(health, premises);
+            case Reading.Missing() ->
+                premises.contains(Premise.FOUND_EARLIER) ? TrafficState.DRAINED : TrafficState.UNKNOWN;
+            case Reading.Failed() -> TrafficState.UNKNOWN;
+        };
     }
 
     private static TrafficState judge(MemberHealth health, Set<Premise> premises) {

@@ -6,6 +6,15 @@ import io.github.rollcall.elbpresence.targets.Failure;
 import io.github.rollcall.elbpresence.targets.Failure.Contact;
 import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Drained;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Misconfigured;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.NeverRegistered;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Presumed;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.RegisteredAgain;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.StillDraining;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.TimedOut;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Unknown;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Withdrawn;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.lifecycle.internal.Route;
 import io.github.rollcall.lifecycle.internal.TargetKind;
@@ -92,7 +101,7 @@ public final class TargetRoute implements Route, Activity {
         Failure before = failure;
         try {
             if (!isRequestSent.getAndSet(false) && !target.deregister(period)) {
-                return new LeaveOutcome.Unknown(new RollcallException(ExitCode.TEMPORARY, "the notice has ended"));
+                return new Unknown(new RollcallException(ExitCode.TEMPORARY, "the notice has ended"));
             }
         } catch (RollcallException e) {
             failure = Failure.of(e);
@@ -111,29 +120,26 @@ public final class TargetRoute implements Route, Activity {
         long now = period.nanoTime();
         accepted = Optional.of(
                 new Deregistration(watch, accepted.map(Deregistration::firstAt).orElse(now), now));
-        return new LeaveOutcome.Withdrawn();
+        return new Withdrawn();
     }
 
     /** Returns the outcome of a failed deregistration, or nothing if it must be repeated. */
     private Optional<LeaveOutcome> withoutDeregistration(RollcallException error) {
         if (AwsErrors.isNotFound(error)
                 && TrafficRule.judge(new TrafficRule.Reading.Missing(), target.premises()) == TrafficState.DRAINED) {
-            return Optional.of(new LeaveOutcome.Drained());
+            return Optional.of(new Drained());
         }
         if (cannotHaveInstance(error)) {
             // A daemon has been logging this error since its start. In a command, the name is probably mistyped.
-            return Optional.of(
-                    usedBy == UsedBy.DEREGISTER_ONLY
-                            ? new LeaveOutcome.Misconfigured(error)
-                            : new LeaveOutcome.NeverRegistered());
+            return Optional.of(usedBy == UsedBy.DEREGISTER_ONLY ? new Misconfigured(error) : new NeverRegistered());
         }
         if (error.isTransient() || target.contact() == Contact.MAY_BE_REGISTERED) {
             return Optional.empty();
         }
         if (target.health().state() == MemberHealth.State.ABSENT) {
-            return Optional.of(new LeaveOutcome.NeverRegistered());
+            return Optional.of(new NeverRegistered());
         }
-        return error.exit() == ExitCode.CONFIG ? Optional.of(new LeaveOutcome.Misconfigured(error)) : Optional.empty();
+        return error.exit() == ExitCode.CONFIG ? Optional.of(new Misconfigured(error)) : Optional.empty();
     }
 
     private static boolean cannotHaveInstance(RollcallException error) {
@@ -183,10 +189,10 @@ public final class TargetRoute implements Route, Activity {
                             target.member(),
                             "after",
                             period.since(start));
-            return LeaveOutcome.StillDraining.TARGET_EMPTY;
+            return StillDraining.TARGET_EMPTY;
         }
         if (period.isOver()) {
-            return new LeaveOutcome.Withdrawn();
+            return new Withdrawn();
         }
         WaitResult result = awaitDrain(period, timeout.minus(period.since(start)), trigger);
         if (result instanceof WaitResult.TimedOut late && late.state() == TrafficState.DRAINING) {
@@ -197,7 +203,7 @@ public final class TargetRoute implements Route, Activity {
                             target.member(),
                             "after",
                             period.since(start));
-            return LeaveOutcome.StillDraining.AT_TIMEOUT;
+            return StillDraining.AT_TIMEOUT;
         }
         return outcomeOf(result, period);
     }
@@ -217,22 +223,17 @@ public final class TargetRoute implements Route, Activity {
     }
 
     private LeaveOutcome outcomeOf(WaitResult result, Period period) {
-        if (result instanceof WaitResult.Reached reached) {
-            return reached.state() == TrafficState.DRAINED
-                    ? drained(period.since(accepted.orElseThrow().firstAt))
-                    : new LeaveOutcome.RegisteredAgain();
-        }
-        if (result instanceof WaitResult.TimedOut late) {
-            return late.state().isRegistered()
-                    ? new LeaveOutcome.RegisteredAgain()
-                    : new LeaveOutcome.TimedOut(late.reason());
-        }
-        if (result instanceof WaitResult.Presumed presumed) {
-            return new LeaveOutcome.Presumed(presumed.reason());
-        }
-        return result instanceof WaitResult.Failed failed
-                ? new LeaveOutcome.Unknown(failed.cause())
-                : new LeaveOutcome.Withdrawn();
+        return switch (result) {
+            case WaitResult.Reached(TrafficState state) ->
+                state == TrafficState.DRAINED
+                        ? drained(period.since(accepted.orElseThrow().firstAt))
+                        : new RegisteredAgain();
+            case WaitResult.TimedOut(TrafficState state, String reason) ->
+                state.isRegistered() ? new RegisteredAgain() : new TimedOut(reason);
+            case WaitResult.Presumed(String reason) -> new Presumed(reason);
+            case WaitResult.Failed(RollcallException cause) -> new Unknown(cause);
+            case WaitResult.Cancelled() -> new Withdrawn();
+        };
     }
 
     private LeaveOutcome drained(Duration after) {
@@ -240,32 +241,41 @@ public final class TargetRoute implements Route, Activity {
             log().info("drained", "member", target.member(), "after", after);
             target.addToHistory("drained", "done");
         }
-        return new LeaveOutcome.Drained();
+        return new Drained();
     }
 
     @Override
     public void ended(LeaveOutcome outcome, Period period, Trigger trigger) {
         hasEnded = true;
         Failure last = failure;
-        if (outcome instanceof LeaveOutcome.Unknown unknown) {
-            log().error("deregistration failed; the instance may still be registered: "
-                    + unknown.cause().getMessage());
-            target.addToHistory("deregister", String.valueOf(unknown.cause().getMessage()));
-        } else if (outcome instanceof LeaveOutcome.RegisteredAgain) {
-            log().warn(
-                            "not drained: AWS still shows the instance as registered, because of a new registration or a delay in AWS");
-        } else if (last != null) {
-            if (outcome instanceof LeaveOutcome.Misconfigured
-                    && (usedBy == UsedBy.DEREGISTER_ONLY || trigger.isForHook())) {
+        switch (outcome) {
+            case Unknown(RollcallException cause) -> {
+                log().error("deregistration failed; the instance may still be registered: " + cause.getMessage());
+                target.addToHistory("deregister", String.valueOf(cause.getMessage()));
+            }
+            case RegisteredAgain _ ->
+                log().warn(
+                                "not drained: AWS still shows the instance as registered, because of a new registration or a delay in AWS");
+            case Misconfigured _
+            when last != null && (usedBy == UsedBy.DEREGISTER_ONLY || trigger.isForHook()) -> {
                 log().trace(last.why());
                 log().error(last.message());
-            } else if (outcome instanceof LeaveOutcome.NeverRegistered && trigger.isUnderNotice()) {
-                log().warn("nothing to deregister: " + last.message());
-            } else {
-                log().info("nothing to deregister: " + last.message());
             }
-        } else if (usedBy == UsedBy.DEREGISTER_ONLY && !(outcome instanceof LeaveOutcome.Drained)) {
-            otherPorts.check(target);
+            case NeverRegistered _
+            when last != null && trigger.isUnderNotice() -> log().warn("nothing to deregister: " + last.message());
+            case Drained _,
+                    NeverRegistered _,
+                    Misconfigured _,
+                    Withdrawn _,
+                    StillDraining _,
+                    Presumed _,
+                    TimedOut _ -> {
+                if (last != null) {
+                    log().info("nothing to deregister: " + last.message());
+                } else if (usedBy == UsedBy.DEREGISTER_ONLY && !(outcome instanceof Drained)) {
+                    otherPorts.check(target);
+                }
+            }
         }
     }
 

@@ -6,6 +6,15 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.elbpresence.targets.AddressLookup;
 import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Drained;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Misconfigured;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.NeverRegistered;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Presumed;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.RegisteredAgain;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.StillDraining;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.TimedOut;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Unknown;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome.Withdrawn;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.lifecycle.internal.Route;
 import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
@@ -130,7 +139,7 @@ public final class TargetSet {
                             ? "no registration by instance ID was found; to search target groups of type ip, add --private-ip"
                             : "the instance is in no load balancer or target group of this region");
         }
-        return new LeaveOutcome.NeverRegistered();
+        return new NeverRegistered();
     }
 
     private void addFound(MembershipSearch.Found result, Consumer<Target> found) {
@@ -171,18 +180,23 @@ public final class TargetSet {
                     throw e;
                 }
                 return everywhere.addresses.hasGivenUp()
-                        ? new LeaveOutcome.Unknown(
-                                new RollcallException(ExitCode.TEMPORARY, String.valueOf(e.getMessage())))
-                        : new LeaveOutcome.Misconfigured(e);
+                        ? new Unknown(new RollcallException(ExitCode.TEMPORARY, String.valueOf(e.getMessage())))
+                        : new Misconfigured(e);
             }
         }
 
         @Override
         public void ended(LeaveOutcome outcome, Period period, Trigger trigger) {
-            if (outcome instanceof LeaveOutcome.Unknown unknown) {
-                logIncomplete(unknown.cause());
-            } else if (outcome instanceof LeaveOutcome.Misconfigured wrong) {
-                logIncomplete(wrong.cause());
+            switch (outcome) {
+                case Unknown(RollcallException cause) -> logIncomplete(cause);
+                case Misconfigured(RollcallException cause) -> logIncomplete(cause);
+                case Drained _,
+                        NeverRegistered _,
+                        Withdrawn _,
+                        StillDraining _,
+                        RegisteredAgain _,
+                        Presumed _,
+                        TimedOut _ -> {}
             }
         }
 
