@@ -141,6 +141,14 @@ class StopRuleTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"180s, 3m", "soon,", ","})
+    void aUnitCanDeclareItsTimeout(String value, String timeout) {
+        assertThat(ServiceManager.declaredStopTimeout(
+                        value == null ? Map.of() : Map.of("ROLLCALL_UNIT_STOP_TIMEOUT", value)))
+                .isEqualTo(duration(timeout));
+    }
+
+    @ParameterizedTest
     @CsvSource({"t 90000000, 90s", "t 18446744073709551615, 36500d", "'',", "s infinity,"})
     void theTimeoutIsReadFromBusctl(String output, String timeout) {
         assertThat(ServiceManager.parseTimeout(output + "\n")).isEqualTo(duration(timeout));
