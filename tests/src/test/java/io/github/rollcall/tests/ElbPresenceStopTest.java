@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.ScalingInstance;
+import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.tool.internal.ProcessEntry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -157,6 +160,32 @@ class ElbPresenceStopTest extends ElbPresenceScene {
         assertThat(run.err())
                 .contains("AWS has not confirmed the deregistration")
                 .doesNotContain("error");
+    }
+
+    @Test
+    void theDeadlineDoesNotShortenTheDrainForAHook() {
+        try (StrictAws strict = StrictAws.inRealTime().withoutLimits()) {
+            Balancer api = strict.targetGroup("api").deregistrationDelay(Duration.ofMinutes(10));
+            ScalingInstance instance = strict.group("web")
+                    .terminationHook("drain", Duration.ofHours(1))
+                    .instance(id);
+            Run run = closedAfterwards(ToolRunner.withoutJbang("ElbPresence")
+                    .aws(strict.url())
+                    .on(metadata)
+                    .args("--target-group", "api", "--termination-hook", "drain", "--aws-timeout=1m")
+                    .args("--", "sh", "-c", SERVER, folder.toString())
+                    .start());
+            run.says("registered");
+            instance.terminate();
+            metadata.with("/latest/meta-data/autoscaling/target-lifecycle-state", "Terminated");
+            run.says("deregistered");
+
+            run.signal("TERM").says("stopping");
+
+            await().during(Duration.ofSeconds(7)).until(this::isServerRunning);
+            assertThat(api.state(id)).isEqualTo(Balancer.State.DRAINING);
+            assertThat(instance.completions()).isEmpty();
+        }
     }
 
     @Test
