@@ -171,7 +171,8 @@ class SearchAndPortsTest {
 
     /** The stand-in has no EC2, so every lookup of the addresses fails. */
     @ParameterizedTest
-    @CsvSource({"--deregister-only,78", "--deregister-only --dry-run,78", "--deregister-only --check,78", "--status,0"})
+    @CsvSource({"--deregister-only,78", "--deregister-only --dry-run,78", "--deregister-only --check,78", "--status,78"
+    })
     void anAddressIsNeededOnlyIfAGroupOfAddressesHasAMember(String mode, int exit) {
         Balancer addresses = aws.ipTargetGroup("byip");
         InProcess remote = elbPresence("--everywhere", "--instance-id", ID).args(mode.split(" "));

@@ -40,7 +40,7 @@ class ElbPresenceLauncherTest extends ElbPresenceScene {
     }
 
     private Run withDescendants(Run run) {
-        descendants.addAll(run.handle().descendants().toList());
+        descendants.addAll(commandOf(run));
         return run;
     }
 

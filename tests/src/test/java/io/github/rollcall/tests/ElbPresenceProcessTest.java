@@ -20,14 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What is promised of elb-presence, where only a process can show it: signals, standard streams, a command. */
 @Order(3)
 class ElbPresenceProcessTest extends ElbPresenceScene {
-    private static ProcessHandle sleepOf(Run run) {
-        return run.handle()
-                .children()
-                .filter(child -> child.info().command().orElse("").endsWith("/sleep"))
-                .findFirst()
-                .orElseThrow();
-    }
-
     @Test
     void aSignalDeregistersAndIsZero() {
         String web = moto.classic();
@@ -47,7 +39,7 @@ class ElbPresenceProcessTest extends ElbPresenceScene {
         String web = moto.classic();
         Run run = startedProcess("--elb", web, "--stop-timeout", "1h", "--", "sleep", "1000")
                 .says("ready");
-        ProcessHandle command = sleepOf(run);
+        ProcessHandle command = commandOf(run).getFirst();
         aws.throttle("DeregisterInstancesFromLoadBalancer", ALWAYS);
         run.signal("TERM").says("stopping");
 

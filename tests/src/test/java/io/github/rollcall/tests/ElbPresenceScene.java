@@ -60,6 +60,14 @@ abstract class ElbPresenceScene {
         return closedAfterwards(process(args).start());
     }
 
+    /** Returns the processes of the tool's command, without the two shells that pass SIGKILL on. */
+    static List<ProcessHandle> commandOf(ToolRunner.Run run) {
+        return run.handle()
+                .descendants()
+                .filter(process -> !process.info().commandLine().orElse("").matches(".* rollcall-(sentinel|guard)"))
+                .toList();
+    }
+
     <R extends ToolRun> R closedAfterwards(R run) {
         runs.add(run);
         return run;

@@ -110,8 +110,7 @@ class ThreadLimitTest extends ElbPresenceScene {
         metadata.spotNotice("terminate", Instant.now().plusSeconds(120));
         eventually(run, () -> !run.isAlive() || moto.members(web).isEmpty());
         assertThat(moto.members(web)).as("%s", run).isEmpty();
-        // The children are the server and the two shells of CommandGroup.
-        assertThat(run.handle().children()).as("%s", run).hasSize(3);
+        assertThat(commandOf(run)).as("%s", run).hasSize(1);
 
         Files.delete(folder.resolve("take"));
         run.says("out of service until the notice ends");
@@ -133,7 +132,7 @@ class ThreadLimitTest extends ElbPresenceScene {
         ToolRunner.Run run = startLimited(tool("ElbPresence").args("--elb", web), "sh", "-c", launcher, "sh")
                 .says("launched")
                 .says("ready");
-        List<ProcessHandle> launched = run.handle().descendants().toList();
+        List<ProcessHandle> launched = commandOf(run);
 
         try {
             assertThat(run.signal("TERM").exit()).as("%s", run).isEqualTo(5);
