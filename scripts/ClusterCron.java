@@ -15,7 +15,7 @@ import io.github.rollcall.clustercron.JobCommands;
 import io.github.rollcall.clustercron.JobCommands.HistoryFormat;
 import io.github.rollcall.clustercron.JobCommands.ListFormat;
 import io.github.rollcall.clustercron.JobStorage;
-import io.github.rollcall.clustercron.RunCommand;
+import io.github.rollcall.clustercron.RunOptions;
 import io.github.rollcall.clustercron.StoreOptions;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
@@ -161,7 +161,7 @@ class ClusterCron extends Tool {
     /** The subcommands have their own root, so that the start of a job does not pay for them. */
     @Command(
             name = "clustercron",
-            subcommands = {Jobs.class, History.class, RunCommand.class, Pause.class, Resume.class, Forget.class})
+            subcommands = {Jobs.class, History.class, Run.class, Pause.class, Resume.class, Forget.class})
     static class Control extends Tool {
         @Override
         public Integer call() {
@@ -209,6 +209,17 @@ class ClusterCron extends Tool {
         int run(JobCommands commands) {
             HistoryFormat table = output ? HistoryFormat.TABLE_AND_ALL_OUTPUT : HistoryFormat.TABLE;
             return commands.history(job, json ? HistoryFormat.JSON : table);
+        }
+    }
+
+    @Command(name = "run")
+    static class Run extends Tool {
+        @Mixin
+        private RunOptions job;
+
+        @Override
+        public Integer call() {
+            return job.run(stopOnSignals());
         }
     }
 

@@ -5,15 +5,14 @@ import io.github.rollcall.clustercron.history.JobNames;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.Tool;
+import io.github.rollcall.tool.Shutdown;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** The subcommand {@code run}, which runs a job of the timer with {@code --now}. The script must fit into user data, so it is here. */
+/** The parameter and the help of {@code run}, which runs a job of the timer. Add them to a command with {@code @Mixin}. */
 @NullMarked
 @Command(
-        name = "run",
         header = "Runs a job of the timer on this node now, with the settings of its unit. It takes no slot.",
         footer = "  clustercron run report",
         exitCodeList = {
@@ -23,15 +22,19 @@ import picocli.CommandLine.Parameters;
             "70:internal error",
             "77, 78:not root, or access denied; no such unit, or invalid configuration"
         })
-public final class RunCommand extends Tool {
+public final class RunOptions {
     @Parameters(paramLabel = "JOB", description = "The name in clustercron@JOB.")
     private String job = "";
 
-    /** Creates the subcommand. */
-    public RunCommand() {}
+    /** Creates the options without a job. */
+    public RunOptions() {}
 
-    @Override
-    public Integer call() {
+    /**
+     * Runs the job with {@code --now} and the settings of its unit, and returns its exit code.
+     *
+     * @throws RollcallException with {@link ExitCode#CONFIG} if the job is not set up on this host
+     */
+    public int run(Shutdown shutdown) {
         String service = "clustercron@" + JobNames.checked("JOB", job) + ".service";
         return UnitRun.of(service)
                 .orElseThrow(() -> RollcallException.withRemedy(
@@ -39,6 +42,6 @@ public final class RunCommand extends Tool {
                         "the unit " + Printable.quote(service) + " is not set up on this host",
                         "if cron starts the job, run the crontab's line with --now directly after clustercron",
                         null))
-                .run("clustercron", "--now", stopOnSignals());
+                .run("clustercron", "--now", shutdown);
     }
 }
