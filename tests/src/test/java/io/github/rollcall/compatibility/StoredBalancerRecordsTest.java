@@ -94,6 +94,9 @@ class StoredBalancerRecordsTest {
             strings(json(format, "import-keys.json")).forEach(copy::put);
             copy.commit();
             assertThat(server.all("/lbManager/")).containsOnlyKeys(IMPORTED);
+            // The recorded key was the first in its store. Its directory stays when it is deleted.
+            setInV2(server, IMPORTED);
+            sendToV2(server, "DELETE", IMPORTED, 200);
             setInV2(server, other);
 
             try (ToolRun run = InProcess.script("LbManager")
@@ -106,14 +109,19 @@ class StoredBalancerRecordsTest {
     }
 
     static void setInV2(EtcdServer etcd, String key) throws IOException, InterruptedException {
+        sendToV2(etcd, "PUT", key, 201);
+    }
+
+    private static void sendToV2(EtcdServer etcd, String method, String key, int status)
+            throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(etcd.url() + "/v2/keys" + key + "?value="))
                 .version(HttpClient.Version.HTTP_1_1)
-                .PUT(HttpRequest.BodyPublishers.noBody())
+                .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();
         assertThat(HttpClient.newHttpClient()
                         .send(request, HttpResponse.BodyHandlers.discarding())
                         .statusCode())
-                .isEqualTo(201);
+                .isEqualTo(status);
     }
 
     /** AWS still shows the member as healthy, so only the mark can cause a registration. */

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code lbmanager import-v2} with a real etcd that serves both APIs. */
 class V2ImportTest {
@@ -253,6 +255,61 @@ class V2ImportTest {
                 v2(old, "PUT", WEB + "i-2", "value=");
                 awaitKeys(WEB + "i-1", WEB + "i-2");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "elb/us-east-1/web", WEB})
+    void aDeletedDirectoryDeletesNoCopy(String directory) throws Exception {
+        set(WEB + "i-1", WEB + "i-2");
+        v2(etcd, "PUT", WEB + "i-3", "value=&ttl=600");
+        try (Run run = importV2("--follow").start().says("following")) {
+            remove(directory + "?recursive=true");
+            set(WEB + "i-1", WEB + "i-4");
+            run.says("copied key=" + WEB + "i-4");
+            assertThat(keys()).containsExactly(WEB + "i-1", WEB + "i-2", WEB + "i-3", WEB + "i-4");
+
+            // The hosts return, and their copies follow them again.
+            v2(etcd, "PUT", WEB + "i-3", "value=&ttl=600");
+            set(WEB + "i-5");
+            run.says("copied key=" + WEB + "i-5");
+            remove(WEB + "i-1");
+            remove(WEB + "i-3");
+            awaitKeys(WEB + "i-2", WEB + "i-4", WEB + "i-5");
+        }
+    }
+
+    /** The new store has the same cluster ID, and creates its directories at the same index. */
+    @Test
+    void aReplacedStoreDeletesNoCopyWhenItsIndexCatchesUp() throws Exception {
+        try (EtcdServer old = EtcdServer.start("--enable-v2")) {
+            v2(old, "PUT", WEB + "i-1", "value=");
+            v2(old, "PUT", WEB + "i-2", "value=");
+            assertThat(importV2("--from", old.url().toString()).run().exit()).isZero();
+            old.kill();
+            old.loseData();
+            old.startAgain();
+            v2(old, "PUT", WEB + "i-3", "value=");
+
+            try (Run run =
+                    importV2("--follow", "--from", old.url().toString()).start().says("following")) {
+                for (String id : List.of("i-4", "i-4", "i-4", "i-5")) {
+                    v2(old, "PUT", WEB + id, "value=");
+                }
+                run.says("copied key=" + WEB + "i-5");
+                assertThat(keys()).contains(WEB + "i-1", WEB + "i-2");
+            }
+        }
+    }
+
+    @Test
+    void aKeyThatExpiresWithItsDirectoryIsDeleted() throws Exception {
+        set(BLUE_GREEN + "i-9");
+        v2(etcd, "PUT", "elb/us-east-1/web", "dir=true&ttl=600");
+        set(WEB + "i-1");
+        try (Run _ = importV2("--follow").start().says("following")) {
+            v2(etcd, "PUT", "elb/us-east-1/web", "dir=true&ttl=1&prevExist=true");
+            awaitKeys(BLUE_GREEN + "i-9");
         }
     }
 

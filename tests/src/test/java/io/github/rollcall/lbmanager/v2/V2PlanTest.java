@@ -17,7 +17,8 @@ class V2PlanTest {
 
     /**
      * A key is its name, which starts with {@code s} in class single, and these words: {@code v2=INDEX}, {@code ttl},
-     * {@code record=INDEX}, and {@code copy} or {@code foreign} for a v3 key that the importer or another client wrote.
+     * {@code record=INDEX}, and {@code copy} or {@code foreign} for a v3 key that the importer or another client wrote. Its
+     * directory can be {@code gone}, or {@code moved} if it was created again.
      */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -42,6 +43,10 @@ class V2PlanTest {
             a heartbeat restores a deleted key   | V2_IS_NEWER | m1 v2=2 ttl record=1              | m1 COPY
             the first write is no heartbeat      | V2_IS_NEWER | s1 v2=1 ttl                       | s1 COPY
             a key without a TTL switches back    | V2_IS_NEWER | s1 v2=2 record=1                  | s1 COPY
+            a deleted directory keeps the copy   | UNKNOWN     | m1 record=1 copy gone             | m1 KEEP its directory was deleted or replaced in v2
+            a new directory keeps the copy       | UNKNOWN     | m1 record=1 copy moved            | m1 KEEP its directory was deleted or replaced in v2
+            a store that went back keeps it      | UNKNOWN     | m1 record=50 copy                 | m1 KEEP its directory was deleted or replaced in v2
+            a heartbeat notes a new directory    | V2_IS_NEWER | s1 v2=2 ttl record=1 copy moved   | s1 NOTE
             """)
     void theImportMirrorsOnlyItsOwnKeys(String scene, V2Plan.Order order, String keys, String expected) {
         List<V2Plan.Step> steps = V2Plan.of(
@@ -57,15 +62,21 @@ class V2PlanTest {
     private static V2Plan.Key key(String text) {
         List<String> words = List.of(text.split(" ", -1));
         String name = words.get(0);
+        V2Directory recorded = new V2Directory("c", 0, 1);
+        V2Directory present = words.contains("moved") ? new V2Directory("c", 0, 2) : recorded;
         return new V2Plan.Key(
                 name,
                 name.startsWith("s") ? MemberClass.SINGLE : MemberClass.MULTIPLE,
-                value(words, "v2=").map(index -> new V2Key(name, "", Long.parseLong(index), words.contains("ttl"))),
+                value(words, "v2=")
+                        .map(index -> new V2Key(name, "", Long.parseLong(index), words.contains("ttl"), present)),
                 value(words, "copy")
                         .map(any -> COPIED_AT)
                         .or(() -> value(words, "foreign").map(any -> COPIED_AT + 1))
                         .map(revision -> new EtcdEntry(name, "", 1, revision, 0)),
-                value(words, "record=").map(index -> new EtcdEntry(name, index, 1, COPIED_AT, 0)));
+                value(words, "record=")
+                        .map(index -> new EtcdEntry(
+                                name, new V2Record(Long.parseLong(index), recorded.id(), 0).value(), 1, COPIED_AT, 0)),
+                new V2Plan.Surroundings(50, words.contains("gone") ? List.of() : List.of(present)));
     }
 
     private static Optional<String> value(List<String> words, String prefix) {

@@ -85,10 +85,7 @@ public final class V2Import {
         Consumer<Step> print = step -> out.println(verb(step.action()) + " " + keys.path() + "/"
                 + step.key().name() + (step.reason().isEmpty() ? "" : ": " + step.reason()));
         Comparison last = options.dryRun ? compare(mirror, Order.UNKNOWN) : synchronize(mirror, Order.UNKNOWN, print);
-        last.steps().stream()
-                .flatMap(List::stream)
-                .filter(step -> step.action() != Action.FORGET)
-                .forEach(print);
+        last.steps().stream().flatMap(List::stream).filter(Step::isReported).forEach(print);
         List<V2Plan.Key> all = last.keys().stream().flatMap(List::stream).toList();
         long inV3 = all.stream()
                 .filter(key -> key.v2().isPresent() && key.v3().isPresent())
@@ -125,6 +122,8 @@ public final class V2Import {
             case COPY -> options.dryRun ? "would copy" : "copied";
             case SKIP -> options.dryRun ? "would skip" : "skipped";
             case DELETE -> options.dryRun ? "would delete" : "deleted";
+            case KEEP -> options.dryRun ? "would keep" : "kept";
+            case NOTE -> "noted";
             case FORGET -> "forgot";
         };
     }
@@ -176,9 +175,7 @@ public final class V2Import {
             throw new RollcallException(
                     ExitCode.TEMPORARY, "the keys kept changing during " + MOST_ATTEMPTS + " attempts to copy them");
         } finally {
-            applied.values().stream()
-                    .filter(step -> step.action() != Action.FORGET)
-                    .forEach(report);
+            applied.values().stream().filter(Step::isReported).forEach(report);
         }
     }
 
@@ -194,7 +191,7 @@ public final class V2Import {
                                 keys.path()
                                         + " does not exist in etcd's v2 API, so no key is copied or deleted; check --config-path"));
         Set<String> found = new HashSet<>();
-        List<List<V2Plan.Key>> balancers = v3.join(v2, (name, why) -> {
+        List<List<V2Plan.Key>> balancers = v3.join(listing, (name, why) -> {
             if (found.add(name) && !malformed.contains(name)) {
                 log.error("malformed key, not copied: " + why, "key", Printable.quote(name));
             }

@@ -22,8 +22,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +42,18 @@ public final class V2Client {
      *
      * @param index etcd's index at that moment
      * @param keys empty if the path itself does not exist
+     * @param directories the directories by their paths below the configuration's path, each with a final slash
      */
-    public record Listing(long index, Optional<List<V2Key>> keys) {}
+    public record Listing(long index, Optional<List<V2Key>> keys, Map<String, V2Directory> directories) {
+        /** Returns the existing directories on the path of a key. */
+        List<V2Directory> directoriesOf(String name) {
+            return IntStream.rangeClosed(0, name.length())
+                    .filter(end -> end == 0 || name.charAt(end - 1) == '/')
+                    .mapToObj(end -> name.substring(0, end))
+                    .flatMap(path -> Stream.ofNullable(directories.get(path)))
+                    .toList();
+        }
+    }
 
     private final EtcdOptions options;
     private final List<URI> endpoints;
@@ -142,35 +156,42 @@ public final class V2Client {
         }
         JsonObject body = JsonParser.parseString(reply.text()).getAsJsonObject();
         if (status == 404 && field(body, "errorCode").getAsInt() == KEY_NOT_FOUND) {
-            return new Listing(index, Optional.empty());
+            return new Listing(index, Optional.empty(), Map.of());
         }
-        return new Listing(index, Optional.of(leaves(field(body, "node").getAsJsonObject())));
+        return walk(
+                index,
+                reply.header("X-Etcd-Cluster-Id").orElse(""),
+                field(body, "node").getAsJsonObject());
     }
 
     /** Collects the keys of a tree without recursion. A key also expires if one of its directories has a TTL. */
-    private List<V2Key> leaves(JsonObject root) {
-        record Pending(JsonObject node, boolean expires) {}
+    private Listing walk(long index, String cluster, JsonObject root) {
+        record Pending(JsonObject node, boolean expires, V2Directory directory) {}
         List<V2Key> keys = new ArrayList<>();
-        Deque<Pending> pending = new ArrayDeque<>(List.of(new Pending(root, false)));
+        Map<String, V2Directory> directories = new HashMap<>();
+        Deque<Pending> pending = new ArrayDeque<>(List.of(new Pending(root, false, new V2Directory(cluster, -1, 0))));
         while (!pending.isEmpty()) {
             Pending next = pending.pop();
             JsonObject node = next.node();
             boolean expires = next.expires() || node.has("expiration");
             String key = field(node, "key").getAsString();
-            if (node.has("nodes")) {
-                node.get("nodes")
-                        .getAsJsonArray()
-                        .forEach(child -> pending.push(new Pending(child.getAsJsonObject(), expires)));
-            } else if (!node.has("dir") && key.startsWith(path + "/")) {
+            long created = field(node, "createdIndex").getAsLong();
+            if (node.has("dir") && (key + "/").startsWith(path + "/")) {
+                V2Directory directory = expires
+                        ? next.directory()
+                        : new V2Directory(cluster, next.directory().depth() + 1, created);
+                directories.put((key + "/").substring(path.length() + 1), directory);
+                if (node.has("nodes")) {
+                    node.get("nodes")
+                            .getAsJsonArray()
+                            .forEach(child -> pending.push(new Pending(child.getAsJsonObject(), expires, directory)));
+                }
+            } else if (key.startsWith(path + "/")) {
                 String value = node.has("value") ? node.get("value").getAsString() : "";
-                keys.add(new V2Key(
-                        key.substring(path.length() + 1),
-                        value,
-                        field(node, "createdIndex").getAsLong(),
-                        expires));
+                keys.add(new V2Key(key.substring(path.length() + 1), value, created, expires, next.directory()));
             }
         }
-        return keys;
+        return new Listing(index, Optional.of(keys), directories);
     }
 
     private static JsonElement field(JsonObject object, String name) {

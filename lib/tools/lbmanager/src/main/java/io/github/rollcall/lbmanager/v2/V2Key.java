@@ -8,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
  * @param name the key below the configuration's path
  * @param index the index at which the key was last set. A refresh of the TTL does not change it.
  * @param expires true if the key has a TTL
+ * @param directory the innermost directory of the key that does not expire
  */
 @NullMarked
-public record V2Key(String name, String value, long index, boolean expires) {}
+public record V2Key(String name, String value, long index, boolean expires, V2Directory directory) {}

@@ -37,9 +37,9 @@ public final class V2Mirror {
          *
          * @param malformed receives the name of each malformed v2 key, and the reason
          */
-        public List<List<V2Plan.Key>> join(List<V2Key> v2Keys, BiConsumer<String, String> malformed) {
+        public List<List<V2Plan.Key>> join(V2Client.Listing listing, BiConsumer<String, String> malformed) {
             Map<String, V2Key> v2 = new HashMap<>();
-            v2Keys.forEach(key -> v2.put(key.name(), key));
+            listing.keys().orElseThrow().forEach(key -> v2.put(key.name(), key));
             Set<String> names = new TreeSet<>(v2.keySet());
             names.addAll(keys.keySet());
             names.addAll(records.keySet());
@@ -54,7 +54,8 @@ public final class V2Mirror {
                                     parsed.memberClass(),
                                     Optional.ofNullable(v2.get(name)),
                                     Optional.ofNullable(keys.get(name)),
-                                    Optional.ofNullable(records.get(name))));
+                                    Optional.ofNullable(records.get(name)),
+                                    new V2Plan.Surroundings(listing.index(), listing.directoriesOf(name))));
                 } catch (IllegalArgumentException e) {
                     if (v2.containsKey(name)) {
                         malformed.accept(name, String.valueOf(e.getMessage()));
@@ -109,14 +110,21 @@ public final class V2Mirror {
             transaction.ifPutAt(copy, revision(key.v3())).ifPutAt(record, revision(key.record()));
             switch (step.action()) {
                 case COPY ->
-                    transaction.put(copy, key.v2().orElseThrow().value()).put(record, String.valueOf(key.index()));
-                case SKIP ->
-                    (key.isCopy() ? transaction.delete(copy) : transaction).put(record, String.valueOf(key.index()));
+                    transaction.put(copy, key.v2().orElseThrow().value()).put(record, recordOf(key, 0));
+                case SKIP -> (key.isCopy() ? transaction.delete(copy) : transaction).put(record, recordOf(key, 0));
+                case NOTE -> transaction.put(record, recordOf(key, key.isCopy() ? revision(key.v3()) : 0));
+                case KEEP ->
+                    transaction.put(
+                            record, V2Record.ofLostKey(revision(key.v3())).value());
                 case DELETE -> transaction.delete(copy).delete(record);
                 case FORGET -> transaction.delete(record);
             }
         }
         return transaction;
+    }
+
+    private static String recordOf(V2Plan.Key key, long copy) {
+        return new V2Record(key.index(), key.v2().orElseThrow().directory().id(), copy).value();
     }
 
     private static long revision(Optional<EtcdEntry> entry) {

@@ -16,7 +16,11 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>The importer keeps a record of each v2 key that it has handled. The record holds the key's v2 index, so a key that was deleted
  * from v3 is not copied again until it is set again in v2. The record and the copy are written in one transaction. A v3 key with
- * another revision than its record was therefore written by another client, and is never changed or deleted.
+ * another revision than its record was therefore written by another client, and is never changed or deleted. A record that
+ * changes without its copy names the copy's revision.
+ *
+ * <p>A copy is deleted only if its v2 key has vanished from a directory that is still the same. After the deletion of a directory or
+ * the loss of the v2 store, a missing key says nothing about its host.
  */
 @NullMarked
 public final class V2Plan {
@@ -26,6 +30,10 @@ public final class V2Plan {
         COPY,
         /** Writes the record, and deletes an earlier copy if there is one. */
         SKIP,
+        /** Notes the key's present directory in the record. */
+        NOTE,
+        /** Notes in the record that the key has vanished with its directory. The copy stays. */
+        KEEP,
         /** Deletes the v3 key and its record. */
         DELETE,
         /** Deletes only the record. */
@@ -41,22 +49,53 @@ public final class V2Plan {
     }
 
     /**
+     * The v2 store around one key.
+     *
+     * @param index the store's index
+     * @param directories the existing directories on the key's path, from the outermost to the innermost
+     */
+    public record Surroundings(long index, List<V2Directory> directories) {}
+
+    /**
      * Everything that is known about one key.
      *
      * @param name the key below the configuration's path
-     * @param record the importer's record, whose value is the v2 index
+     * @param record the importer's record
      */
     public record Key(
             String name,
             MemberClass memberClass,
             Optional<V2Key> v2,
             Optional<EtcdEntry> v3,
-            Optional<EtcdEntry> record) {
+            Optional<EtcdEntry> record,
+            Surroundings surroundings) {
         /** Returns true if the v3 key exists and nobody has written it since it was copied. */
         public boolean isCopy() {
             return v3.isPresent()
                     && record.isPresent()
-                    && record.get().modRevision() == v3.get().modRevision();
+                    && (record.get().modRevision() == v3.get().modRevision()
+                            || recorded().copy() == v3.get().modRevision());
+        }
+
+        private V2Record recorded() {
+            return V2Record.parse(record.map(EtcdEntry::value).orElse(""));
+        }
+
+        /** Returns true if the key has left a directory that still exists. A deletion always raises the store's index. */
+        boolean wasDeletedAlone() {
+            V2Record recorded = recorded();
+            List<V2Directory> directories = surroundings.directories();
+            boolean isSameDirectory = recorded.directory().isEmpty()
+                    ? directories.size() == name.split("/", -1).length
+                            && directories.getLast().index() <= recorded.index()
+                    : directories.stream().anyMatch(directory -> directory.id().equals(recorded.directory()));
+            return isSameDirectory && surroundings.index() > recorded.index();
+        }
+
+        /** Returns true if the record names another directory than the v2 key has. */
+        boolean hasMoved() {
+            return v2.filter(key -> !key.directory().id().equals(recorded().directory()))
+                    .isPresent();
         }
 
         boolean isForeign() {
@@ -65,7 +104,7 @@ public final class V2Plan {
 
         /** Returns true if the key was set in v2 after its record was written. */
         boolean isNew() {
-            return v2.isPresent() && !record.map(EtcdEntry::value).equals(Optional.of(String.valueOf(index())));
+            return v2.isPresent() && recorded().index() != index();
         }
 
         boolean isSingle() {
@@ -80,9 +119,17 @@ public final class V2Plan {
     /**
      * One change.
      *
-     * @param reason why the key is skipped, or an empty string for the other actions
+     * @param reason why the key is skipped or kept, or an empty string for the other actions
      */
-    public record Step(Action action, Key key, String reason) {}
+    public record Step(Action action, Key key, String reason) {
+        /** Returns true if the user is told about the step. */
+        public boolean isReported() {
+            return switch (action) {
+                case COPY, SKIP, KEEP, DELETE -> true;
+                case NOTE, FORGET -> false;
+            };
+        }
+    }
 
     private V2Plan() {}
 
@@ -92,11 +139,13 @@ public final class V2Plan {
         List<Key> candidates = new ArrayList<>();
         for (Key key : keys) {
             if (key.v2().isEmpty() && key.record().isPresent()) {
-                steps.put(key.name(), new Step(key.isCopy() ? Action.DELETE : Action.FORGET, key, ""));
+                afterDeletion(key).ifPresent(step -> steps.put(key.name(), step));
             } else if (key.isNew() && !isHeartbeat(key)) {
                 Optional<String> obstacle = obstacle(key, keys, order);
                 obstacle.ifPresentOrElse(
                         why -> steps.put(key.name(), new Step(Action.SKIP, key, why)), () -> candidates.add(key));
+            } else if (key.hasMoved()) {
+                steps.put(key.name(), new Step(Action.NOTE, key, ""));
             }
         }
         // As in v3, the key that was set last decides the class, and in class single it is the only one that counts.
@@ -109,6 +158,18 @@ public final class V2Plan {
                             : new Step(Action.SKIP, key, "superseded by " + last.name())));
         });
         return List.copyOf(steps.values());
+    }
+
+    private static Optional<Step> afterDeletion(Key key) {
+        if (!key.isCopy()) {
+            return Optional.of(new Step(Action.FORGET, key, ""));
+        }
+        if (key.wasDeletedAlone()) {
+            return Optional.of(new Step(Action.DELETE, key, ""));
+        }
+        return key.recorded().isOfLostKey()
+                ? Optional.empty()
+                : Optional.of(new Step(Action.KEEP, key, "its directory was deleted or replaced in v2"));
     }
 
     /** A host that sets a key with a TTL again only keeps it alive. In class single that must not undo a switch. */
