@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
+import io.github.rollcall.etcd.Lease;
 import io.github.rollcall.harness.ContainerTargetGroup;
 import io.github.rollcall.harness.EtcdProxy;
 import io.github.rollcall.harness.EtcdServer;
@@ -22,6 +23,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code etcd-presence --announce} with a real dockerd, etcd and lbmanager. */
 class EtcdPresenceAnnounceTest extends EtcdPresenceScene {
@@ -124,6 +127,96 @@ class EtcdPresenceAnnounceTest extends EtcdPresenceScene {
 
         docker().docker("restart", "-t", "0", web);
         awaitTargets(group, web);
+    }
+
+    /** Writes the key of a member on another host, and returns it. */
+    private String takeOverFromAnotherHost() {
+        String rival = path + "/" + SINGLE + "/i-2:80";
+        etcd().put(rival, "");
+        return rival;
+    }
+
+    @ParameterizedTest
+    @CsvSource({SINGLE + ", false", SINGLE + ", true", API + ", true"})
+    void aRestartOfTheDaemonDoesNotTakeTheTrafficBack(String target, boolean seesTheSwitch) {
+        labelled(web, target);
+        Run first = announcing("--interval", "1s");
+        String rival = takeOverFromAnotherHost();
+        if (seesTheSwitch) {
+            delete(key(target, web));
+            first.says("deleted in a switch");
+        }
+        assertThat(first.signal("TERM").exit()).isZero();
+
+        announcing("--interval", "2s").says(web + ": published");
+
+        assertThat(etcd().all(path + "/")).containsOnlyKeys(rival);
+        docker().docker("restart", "-t", "0", web);
+        awaitAnnounced(rival, key(target, web));
+    }
+
+    @Test
+    void aReplacedContainerDoesNotUseAGapOfItsReplacement() {
+        labelled(web, SINGLE);
+        Run first = announcing("--interval", "1s");
+        String rival = takeOverFromAnotherHost();
+        delete(key(SINGLE, web));
+        first.says("deleted in a switch");
+        assertThat(first.signal("TERM").exit()).isZero();
+        delete(rival);
+
+        announcing().says("has no member");
+
+        assertThat(etcd().all(path + "/")).isEmpty();
+    }
+
+    @Test
+    void aContainerThatWasStartedWhileTheDaemonWasDownTakesTheTraffic() {
+        labelled(web, SINGLE);
+        assertThat(announcing().signal("TERM").exit()).isZero();
+        String rival = takeOverFromAnotherHost();
+        docker().docker("restart", "-t", "0", web);
+
+        announcing();
+
+        assertThat(entry(key(SINGLE, web)).modRevision())
+                .isGreaterThan(entry(rival).modRevision());
+    }
+
+    @Test
+    void theOnlyContainerIsAnnouncedAgainAfterARestartOfTheDaemon() {
+        labelled(web, SINGLE);
+        assertThat(announcing().signal("TERM").exit()).isZero();
+
+        announcing();
+
+        assertThat(etcd().all(path + "/")).containsOnlyKeys(key(SINGLE, web));
+    }
+
+    @Test
+    void aContainerThatRecoversDoesNotTakeTheTrafficBack() {
+        labelled(web, SINGLE);
+        Run run = announcing();
+        docker().docker("pause", web);
+        awaitNoneAnnounced();
+        String rival = takeOverFromAnotherHost();
+
+        docker().docker("unpause", web);
+
+        run.says(web + ": published", 2);
+        assertThat(etcd().all(path + "/")).containsOnlyKeys(rival);
+    }
+
+    @Test
+    void aLostLeaseDoesNotTakeTheTrafficBack() {
+        labelled(web, SINGLE);
+        Run run = announcing("--interval", "1s");
+        String rival = takeOverFromAnotherHost();
+
+        Lease.revoke(client, entry(key(SINGLE, web)).lease());
+
+        run.says(web + ": published", 2);
+        assertThat(etcd().all(path + "/")).containsOnlyKeys(rival);
     }
 
     @Test
@@ -342,7 +435,7 @@ class EtcdPresenceAnnounceTest extends EtcdPresenceScene {
     }
 
     @Test
-    void aPlannedRestartAnnouncesASupersededContainerAgain() throws IOException {
+    void aPlannedRestartAnnouncesAContainerAgainThatNobodyHasReplaced() throws IOException {
         labelled(web, SINGLE);
         crashAfterAnnouncing();
         delete(key(SINGLE, web));

@@ -60,6 +60,44 @@ class AnnounceLifecycleTest extends LbManagerFixture {
         assertThat(run.signal("TERM").exit()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "single, single, false",
+        "multiple, single, false",
+        "single, multiple, false",
+        "multiple, multiple, true"
+    })
+    void theEndOfANoticeDisplacesNoOtherMember(String own, String other, boolean returns) throws Exception {
+        String balancer = "elb/us-east-1/" + web + "/";
+        InProcess.Run run = start(
+                        lbmanager("announce", balancer + own, "--http", http).on(metadata))
+                .says(": ready");
+        metadata.spotNotice("hibernate", Instant.now().plusSeconds(120));
+        run.says("withdrawn reason=spot");
+        etcd.put("/lbManager/" + balancer + other + "/i-2", "");
+
+        metadata.without(MetadataServer.SPOT);
+
+        await().until(() -> keys().size() == 2 || run.err().contains("another member has taken over"));
+        assertThat(keys()).hasSize(returns ? 2 : 1);
+        await().until(() -> get("/readyz").startsWith("another member has taken over") != returns);
+        assertThat(run.signal("TERM").exit()).isZero();
+    }
+
+    @Test
+    void theOnlyMemberOfClassSingleReturnsAfterANotice() {
+        InProcess.Run run = start(lbmanager("announce", "elb/us-east-1/" + web + "/single")
+                        .on(metadata))
+                .says(": ready");
+        metadata.spotNotice("hibernate", Instant.now().plusSeconds(120));
+        run.says("withdrawn reason=spot");
+
+        metadata.without(MetadataServer.SPOT);
+
+        run.says(": ready", 2);
+        assertThat(keys()).hasSize(1);
+    }
+
     @Test
     void aStartUnderANoticeWritesNothing() {
         metadata.targetState("Warmed:Stopped");

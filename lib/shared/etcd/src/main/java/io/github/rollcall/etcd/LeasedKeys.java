@@ -54,6 +54,16 @@ public final class LeasedKeys {
         /** Reports that etcd has the desired keys, after it had different ones. */
         void changed();
 
+        /**
+         * Reports that these keys are about to be written. This method can still remove keys from the desired keys.
+         *
+         * @throws RollcallException to have the write tried again later
+         */
+        default void writing(Map<String, String> keysAndValues) {}
+
+        /** Reports that these keys have been written. */
+        default void wrote(Map<String, String> keysAndValues) {}
+
         /** Returns true if a deletion of this key must be reported even when the key is about to be withdrawn or rewritten. */
         default boolean isDeletionSignificant(String key) {
             return false;
@@ -278,7 +288,9 @@ public final class LeasedKeys {
         Map<String, String> all = desired;
         if (!all.equals(held)) {
             try {
+                all = desiredAfterReview();
                 put(all);
+                owner.wrote(all);
             } catch (RollcallException e) {
                 withdrawOutdated(all, e);
                 throw e;
@@ -290,6 +302,17 @@ public final class LeasedKeys {
             Set<String> before = denied;
             denied = writeWhatIsAllowed(List.copyOf(before), all);
             isTold = isTold && denied.equals(before);
+        }
+    }
+
+    /** Returns desired keys that the owner has seen and left unchanged. */
+    private Map<String, String> desiredAfterReview() {
+        while (true) {
+            Map<String, String> all = desired;
+            owner.writing(all);
+            if (all.equals(desired)) {
+                return all;
+            }
         }
     }
 

@@ -205,7 +205,8 @@ public final class EtcdPresenceService implements Monitored {
                 throw e;
             }
             LOG.warn("the etcd user has no access to " + AnnouncementJournal.ROOT
-                    + ", so after a crash the keys of stopped containers stay until their leases expire;"
+                    + ", so after a crash the keys of stopped containers stay until their leases expire, and"
+                    + " in class single a start of this tool takes the traffic;"
                     + " grant the access, which takes effect at the next start; see docs/security.md#rights-in-etcd");
             return Optional.empty();
         }
@@ -238,9 +239,9 @@ public final class EtcdPresenceService implements Monitored {
         return listed != null;
     }
 
-    /** After a crash, a superseded container stays superseded. A planned restart announces it again, like a stop and a start. */
+    /** After a crash, a container whose key was deleted stays superseded. A planned restart announces it again, unless it was replaced. */
     private void takeOver(List<Publication> publications, Optional<AnnouncementJournal> journal) {
-        journal.ifPresent(publisher::recordIn);
+        journal.ifPresent(earlier -> publisher.recordIn(earlier, publications));
         Optional<KeyHandover> handover = KeyHandover.find(options.variables(), etcd);
         if (handover.isEmpty()) {
             journal.ifPresent(earlier -> publisher.restoreSwitches(earlier, publications));

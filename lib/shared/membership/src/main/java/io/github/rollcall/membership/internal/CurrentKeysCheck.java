@@ -5,7 +5,6 @@ import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.check.internal.UnitActivity;
 import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.membership.MemberClass;
 import io.github.rollcall.membership.MemberKey;
@@ -35,12 +34,13 @@ public final class CurrentKeysCheck {
 
         /** Returns the key of a member, which lbmanager deletes after a switch-over. */
         public static Expected member(ConfigPath path, String relativeKey) {
-            BalancerKey own = MemberKey.parse(relativeKey).balancer();
+            MemberKey own = MemberKey.parse(relativeKey);
             return new Expected(
                     path.key(relativeKey),
                     Stream.of(MemberClass.values())
-                            .filter(rival -> rival == MemberClass.SINGLE || rival != own.memberClass())
-                            .map(rival -> path.key(new BalancerKey(own.type(), own.region(), own.name(), rival) + "/"))
+                            .filter(rival -> rival == MemberClass.SINGLE
+                                    || rival != own.balancer().memberClass())
+                            .map(rival -> SwitchGuard.folder(path, own, rival))
                             .toList());
         }
 

@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -43,8 +44,10 @@ public final class AnnouncementJournal {
     private final EtcdConnection etcd;
     private final String prefix;
     private final List<Leftover> leftovers;
+    private final StartRecords starts;
 
-    private AnnouncementJournal(EtcdConnection etcd, String prefix, List<Leftover> leftovers) {
+    private AnnouncementJournal(EtcdConnection etcd, String prefix, List<Leftover> leftovers, StartRecords starts) {
+        this.starts = starts;
         this.etcd = etcd;
         this.prefix = prefix;
         this.leftovers = leftovers;
@@ -72,7 +75,7 @@ public final class AnnouncementJournal {
                 leftovers.add(new Leftover(record.key().substring(prefix.length()), record.lease(), keys, missing));
             }
         }
-        return new AnnouncementJournal(etcd, prefix, leftovers);
+        return new AnnouncementJournal(etcd, prefix, leftovers, StartRecords.read(etcd, instanceId));
     }
 
     /** Returns the record of a container, which is empty if the container announces no key with a port. */
@@ -88,18 +91,38 @@ public final class AnnouncementJournal {
                 .toList();
     }
 
+    StartRecords starts() {
+        return starts;
+    }
+
+    /** Marks the keys that the current starts of these containers have written before this process started. */
+    void restoreStarts(Collection<Publication> publications, Claims claims) {
+        for (Publication publication : publications) {
+            leftoverOf(publication).ifPresent(leftover -> claims.restore(publication.id(), leftover.keys(), Set.of()));
+            starts.earlier(publication)
+                    .filter(start -> start.isCurrent(publication))
+                    .ifPresent(start -> claims.restore(publication.id(), start.used(), start.replaced()));
+        }
+    }
+
     /** Marks the keys of class {@code single} that were deleted in a switch before this process started. */
     public void restoreSwitches(Collection<Publication> publications, Claims claims) {
-        Map<String, Leftover> byId = new HashMap<>();
-        leftovers.forEach(leftover -> byId.put(leftover.containerId(), leftover));
         for (Publication publication : publications) {
-            Leftover leftover = byId.get(publication.id());
+            Set<String> missing = leftoverOf(publication).map(Leftover::missing).orElse(Set.of());
             publication.announcements().stream()
-                    .filter(one -> leftover != null
-                            && one.isSingle()
-                            && leftover.missing().contains(one.key()))
+                    .filter(one -> one.isSingle() && missing.contains(one.key()))
                     .forEach(one -> claims.supersede(publication.id(), one.key()));
         }
+    }
+
+    /** Returns nothing if the container has been started again since the record was written. */
+    private Optional<Leftover> leftoverOf(Publication publication) {
+        boolean isCurrent = starts.earlier(publication)
+                .map(start -> start.isCurrent(publication))
+                .orElse(true);
+        return leftovers.stream()
+                .filter(leftover -> isCurrent && leftover.containerId().equals(publication.id()))
+                .findAny();
     }
 
     /** Revokes the leases of an earlier process that hold a key which is no longer true. */

@@ -15,7 +15,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Remembers which container has announced which key, and which of these keys were superseded in a switch. A superseded key is not
- * written again until the container is restarted, because writing it would switch the load balancer back.
+ * written again until the container is restarted, because writing it would switch the load balancer back. Only the first write
+ * after a container's start may displace another member's key.
  *
  * <p>This class does no I/O and is not thread-safe.
  */
@@ -33,6 +34,11 @@ public final class Claims {
 
     private final Map<Claim, Announced> announced = new HashMap<>();
     private final Set<Claim> superseded = new HashSet<>();
+    /** The claims that have been written. */
+    private final Set<Claim> written = new HashSet<>();
+    /** The superseded claims whose load balancer was seen with another member's key. */
+    private final Set<Claim> replaced = new HashSet<>();
+
     private long sequence;
 
     /** Takes over the current containers. Claims of containers that have stopped are forgotten. */
@@ -40,7 +46,8 @@ public final class Claims {
         Set<String> running = new HashSet<>();
         publications.forEach(publication -> running.add(publication.id()));
         announced.keySet().removeIf(claim -> !running.contains(claim.containerId()));
-        superseded.removeIf(claim -> !running.contains(claim.containerId()));
+        List.of(superseded, written, replaced)
+                .forEach(claims -> claims.removeIf(claim -> !running.contains(claim.containerId())));
         Map<String, Claim> newestSingle = new HashMap<>();
         List<Publication> oldestFirst = publications.stream()
                 .filter(publication ->
@@ -84,6 +91,11 @@ public final class Claims {
         });
     }
 
+    /** Returns the announcements of all claims. */
+    List<Announcement> announcements() {
+        return announced.values().stream().map(Announced::announcement).toList();
+    }
+
     /** Returns the announcement that a key was written for. */
     public Optional<Announcement> announcementOf(String key) {
         return announced.entrySet().stream()
@@ -92,19 +104,58 @@ public final class Claims {
                 .findAny();
     }
 
-    /** Records that a key with this value was deleted in a switch. Claims that were made after the value was written stay. */
+    /** Returns the claims that a value of a key stands for. Claims that were made after that value are not among them. */
+    private List<Claim> claimsOf(String key, String value) {
+        long last = value.isEmpty() ? Long.MAX_VALUE : Long.parseLong(value.substring(value.lastIndexOf('#') + 1));
+        return announced.entrySet().stream()
+                .filter(entry ->
+                        entry.getKey().key().equals(key) && entry.getValue().sequence() <= last)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Records that a key with this value was deleted in a switch or in a purge. */
     public void supersedeDeleted(String key, String value) {
-        long written = value.isEmpty() ? Long.MAX_VALUE : Long.parseLong(value.substring(value.lastIndexOf('#') + 1));
-        announced.forEach((claim, one) -> {
-            if (claim.key().equals(key) && one.sequence() <= written) {
-                superseded.add(claim);
-            }
-        });
+        superseded.addAll(claimsOf(key, value));
+    }
+
+    /** Records that another member has the traffic instead of a key with this value. */
+    void supersedeReplaced(String key, String value) {
+        supersedeDeleted(key, value);
+        replaced.addAll(claimsOf(key, value));
+    }
+
+    void wrote(String key, String value) {
+        written.addAll(claimsOf(key, value));
+    }
+
+    /** Returns true if no container has been started for this value of a key since the key was last written. */
+    boolean isRepetition(String key, String value) {
+        return claimsOf(key, value).stream().allMatch(claim -> written.contains(claim) || superseded.contains(claim));
     }
 
     /** Records that a container's key was superseded before this process started. */
     public void supersede(String containerId, String key) {
         superseded.add(new Claim(containerId, key));
+    }
+
+    /** Takes over what an earlier process has recorded about the current start of a container. */
+    void restore(String containerId, Collection<String> usedKeys, Collection<String> replacedKeys) {
+        usedKeys.forEach(key -> written.add(new Claim(containerId, key)));
+        replacedKeys.forEach(key -> {
+            supersede(containerId, key);
+            replaced.add(new Claim(containerId, key));
+        });
+    }
+
+    /** Returns true if the container's start has had its chance to take the traffic. */
+    boolean isUsed(Publication publication, Announcement announcement) {
+        return written.contains(new Claim(publication.id(), announcement.key()))
+                || isSuperseded(publication, announcement);
+    }
+
+    boolean isReplaced(Publication publication, Announcement announcement) {
+        return replaced.contains(new Claim(publication.id(), announcement.key()));
     }
 
     public boolean isSuperseded(Publication publication, Announcement announcement) {

@@ -5,6 +5,7 @@ import io.github.rollcall.containers.discovery.Publication;
 import io.github.rollcall.containers.publish.ContainerPresence.Selection;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.LeasedKeys;
+import io.github.rollcall.membership.internal.SwitchGuard;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.Log;
@@ -18,7 +19,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +54,9 @@ public final class KeyWriter {
 
     private final Claims claims = new Claims();
     private final SharedKeys shared = new SharedKeys(this::newSharedLease);
-    private Function<Publication, Map<String, String>> journalRecord = publication -> Map.of();
+    private final LeasedKeys startLease;
+    private final CompletableFuture<Boolean> startsFlushed = new CompletableFuture<>();
+    private Optional<AnnouncementJournal> journal = Optional.empty();
     private List<Publication> publications = List.of();
     private List<Conflict> conflicts = List.of();
     private boolean isClosed;
@@ -62,16 +66,19 @@ public final class KeyWriter {
         this.etcd = etcd;
         this.options = options;
         this.changed = changed;
+        startLease =
+                new LeasedKeys(etcd, "starts", StartRecords.TTL, options.interval(), () -> {}, this::startsRecorded);
     }
 
-    /** Writes to the journal from now on. */
-    public synchronized void recordIn(AnnouncementJournal journal) {
-        journalRecord = journal::recordOf;
+    /** Writes to the journal from now on, and takes over which starts of these containers have had the traffic. */
+    public synchronized void recordIn(AnnouncementJournal opened, List<Publication> current) {
+        journal = Optional.of(opened);
+        opened.restoreStarts(current, claims);
     }
 
     /** Takes over which keys of these containers were superseded before a crash. */
-    public synchronized void restoreSwitches(AnnouncementJournal journal, List<Publication> current) {
-        journal.restoreSwitches(current, claims);
+    public synchronized void restoreSwitches(AnnouncementJournal earlier, List<Publication> current) {
+        earlier.restoreSwitches(current, claims);
     }
 
     /** Publishes these containers and withdraws all others. */
@@ -103,13 +110,24 @@ public final class KeyWriter {
         }
         presences.values().removeIf(ContainerPresence::isOver);
         shared.update(claims.sharedKeys(publications));
+        recordStarts();
+    }
+
+    private void recordStarts() {
+        journal.ifPresent(opened -> startLease.setDesired(opened.starts().of(publications, claims)));
+    }
+
+    private synchronized void startsRecorded() {
+        if (isClosed) {
+            startsFlushed.complete(true);
+        }
     }
 
     private Map<String, String> keys(Publication publication) {
         Map<String, String> keys = new TreeMap<>(publication.portKeys(options.root()));
         keys.putAll(publication.dns().keys());
         keys.putAll(claims.ownKeys(publication));
-        keys.putAll(journalRecord.apply(publication));
+        journal.ifPresent(opened -> keys.putAll(opened.recordOf(publication)));
         return keys;
     }
 
@@ -131,6 +149,16 @@ public final class KeyWriter {
             @Override
             public void deleted(Map<String, String> keysAndValues) {
                 keysDeleted(subject, keysAndValues);
+            }
+
+            @Override
+            public void writing(Map<String, String> keysAndValues) {
+                giveUpReplaced(subject, keysAndValues);
+            }
+
+            @Override
+            public void wrote(Map<String, String> keysAndValues) {
+                keysWritten(keysAndValues);
             }
 
             @Override
@@ -162,29 +190,73 @@ public final class KeyWriter {
         });
     }
 
+    /** Gives up the keys that have been written before, and would now take the traffic from another member. */
+    private void giveUpReplaced(String subject, Map<String, String> keys) {
+        Map<Announcement, String> repeated = new HashMap<>();
+        synchronized (this) {
+            announcedAmong(keys).forEach((announcement, value) -> {
+                if (claims.isRepetition(announcement.key(), value)) {
+                    repeated.put(announcement, value);
+                }
+            });
+        }
+        repeated.keySet().removeIf(announcement -> !isReplaced(announcement));
+        if (!repeated.isEmpty()) {
+            supersede(subject, repeated, repeated.keySet());
+        }
+    }
+
+    private synchronized void keysWritten(Map<String, String> keys) {
+        Map<Announcement, String> announced = announcedAmong(keys);
+        announced.forEach((announcement, value) -> claims.wrote(announcement.key(), value));
+        if (announced.keySet().stream().anyMatch(Announcement::isSingle)) {
+            recordStarts();
+        }
+    }
+
+    /** Returns the announcements among these keys, with their values. A container can have thousands of other keys. */
+    private synchronized Map<Announcement, String> announcedAmong(Map<String, String> keys) {
+        Map<Announcement, String> announced = new HashMap<>();
+        for (Announcement announcement : claims.announcements()) {
+            Optional.ofNullable(keys.get(announcement.key())).ifPresent(value -> announced.put(announcement, value));
+        }
+        return announced;
+    }
+
+    private boolean isReplaced(Announcement announcement) {
+        return SwitchGuard.displacedBy(etcd, announcement.path(), announcement.member())
+                .isPresent();
+    }
+
     /** Gives up the keys that lbmanager deleted in a switch. All other deleted keys are written again. */
     private void keysDeleted(String subject, Map<String, String> deleted) {
-        Map<String, String> switched = new TreeMap<>(deleted);
-        switched.keySet()
-                .removeIf(
-                        key -> announcementOf(key).filter(this::isSwitchedAway).isEmpty());
+        Map<Announcement, String> switched = announcedAmong(deleted);
+        Set<Announcement> replaced =
+                switched.keySet().stream().filter(this::isReplaced).collect(Collectors.toSet());
+        // A key of class multiple is also deleted in a switch, when its load balancer changes to class single.
+        switched.keySet().removeIf(announcement -> !announcement.isSingle() && !replaced.contains(announcement));
         if (switched.size() < deleted.size()) {
             Log.of(subject).info("restoring the deleted keys");
         }
+        supersede(subject, switched, replaced);
+    }
+
+    /** Gives up keys with these values. The replaced ones also stay given up after a restart of this process. */
+    private void supersede(String subject, Map<Announcement, String> keys, Set<Announcement> replaced) {
         synchronized (this) {
-            switched.forEach((key, value) -> {
-                claims.supersedeDeleted(key, value);
+            keys.forEach((announcement, value) -> {
+                String key = announcement.key();
+                if (replaced.contains(announcement)) {
+                    claims.supersedeReplaced(key, value);
+                } else {
+                    claims.supersedeDeleted(key, value);
+                }
                 Log.of(subject).info("the key was " + SUPERSEDED, "key", key);
                 history.add(subject, "superseded: " + key, "done");
             });
             reconcile();
         }
         changed.run();
-    }
-
-    /** A key of class {@code multiple} is also deleted in a switch, when its load balancer changes to class {@code single}. */
-    private boolean isSwitchedAway(Announcement announcement) {
-        return announcement.isSingle() || !etcd.all(announcement.singlePrefix()).isEmpty();
     }
 
     /** No label asks for the name in a Compose project, so an etcd user who is limited to one service may lack the permission. */
@@ -203,6 +275,12 @@ public final class KeyWriter {
             isClosed = true;
             presences.forEach((name, presence) -> ends.put(name, presence.end(within)));
             shared.leases().forEach((key, lease) -> ends.put(key, lease.close(within)));
+        }
+        // The records stay, and a change that is under way must not be lost with the process.
+        if (!startLease.isInSync()) {
+            startsFlushed
+                    .completeOnTimeout(false, within.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
         }
         ends.values().removeIf(CompletableFuture::join);
         return ends.keySet();

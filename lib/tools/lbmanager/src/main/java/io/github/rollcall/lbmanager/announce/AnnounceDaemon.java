@@ -178,7 +178,7 @@ public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
     @Override
     public boolean close() {
         if (closing.isEmpty()) {
-            boolean wasWithdrawn = key.isWithdrawn() && !key.wasDeletedByOthers();
+            boolean wasWithdrawn = key.isWithdrawn() && key.givenUpBecause().isEmpty();
             closing = Optional.of(key.close());
             if (!closing.get()) {
                 log.error(
@@ -212,8 +212,9 @@ public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
 
     /** Returns the line for {@code /readyz}, or null if the member is announced. */
     public @Nullable String notReadyBecause() {
-        if (key.wasDeletedByOthers()) {
-            return AnnouncedKey.DELETED;
+        Optional<String> givenUp = key.givenUpBecause();
+        if (givenUp.isPresent()) {
+            return givenUp.get();
         }
         if (shutdown.isRequested()) {
             return "stopping";

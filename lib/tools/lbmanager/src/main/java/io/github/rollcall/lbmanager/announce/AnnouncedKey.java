@@ -2,9 +2,13 @@ package io.github.rollcall.lbmanager.announce;
 
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.LeasedKeys;
+import io.github.rollcall.membership.ConfigPath;
+import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.membership.internal.SwitchGuard;
 import io.github.rollcall.tool.Log;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -12,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The key of {@code announce}, under a lease. Once another client has deleted the key, it is never written again, because that
- * would undo a purge or a switch-over. No method blocks except {@link #close}. It is thread-safe.
+ * would undo a purge or a switch-over. For the same reason, only its first write may displace another member's key. No method blocks except {@link #close}. It is thread-safe.
  */
 @NullMarked
 public final class AnnouncedKey {
-    public static final String DELETED =
-            "another client deleted the key; announcing it again can deregister other members,"
-                    + " so follow docs/lbmanager-runbook.md#announce-reports-a-deleted-key";
+    private static final String REMEDY = "; announcing it again can deregister other members,"
+            + " so follow docs/lbmanager-runbook.md#announce-reports-a-deleted-key";
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private enum State {
         WITHDRAWN,
         ANNOUNCED,
-        DELETED_BY_OTHERS
+        DELETED_BY_OTHERS,
+        REPLACED
     }
 
     /** The part of {@link LeasedKeys} that the key needs. A simulation replaces it. */
@@ -73,17 +77,41 @@ public final class AnnouncedKey {
     private volatile Runnable listener = () -> {};
 
     public AnnouncedKey(EtcdConnection etcd, String configPath, String text, Duration ttl, Duration resync) {
-        this(
-                configPath,
-                text,
-                (deleted, confirmed) -> new Leased(new LeasedKeys(etcd, text, ttl, resync, deleted, confirmed)));
+        this.text = text;
+        etcdKey = configPath + "/" + text;
+        lease = new Leased(new LeasedKeys(etcd, text, ttl, resync, new LeasedKeys.Owner() {
+            private volatile boolean wasWritten;
+
+            @Override
+            public void writing(Map<String, String> keys) {
+                if (wasWritten && !keys.isEmpty()) {
+                    SwitchGuard.displacedBy(etcd, ConfigPath.of(configPath), MemberKey.parse(text))
+                            .ifPresent(_ -> giveUp(State.REPLACED));
+                }
+            }
+
+            @Override
+            public void wrote(Map<String, String> keys) {
+                wasWritten = wasWritten || !keys.isEmpty();
+            }
+
+            @Override
+            public void deleted(Map<String, String> keys) {
+                giveUp(State.DELETED_BY_OTHERS);
+            }
+
+            @Override
+            public void changed() {
+                listener.run();
+            }
+        }));
     }
 
     /** Creates a key whose storage is made from two listeners: one for a deletion by others, and one for a confirmation. */
     public AnnouncedKey(String configPath, String text, BiFunction<Runnable, Runnable, Storage> storage) {
         this.text = text;
         etcdKey = configPath + "/" + text;
-        lease = storage.apply(this::deleted, () -> listener.run());
+        lease = storage.apply(() -> giveUp(State.DELETED_BY_OTHERS), () -> listener.run());
     }
 
     public String text() {
@@ -114,9 +142,9 @@ public final class AnnouncedKey {
         }
     }
 
-    private synchronized void deleted() {
-        state = State.DELETED_BY_OTHERS;
-        Log.of(text).warn(DELETED);
+    private synchronized void giveUp(State reason) {
+        state = reason;
+        givenUpBecause().ifPresent(Log.of(text)::warn);
         lease.setDesired(Map.of());
     }
 
@@ -133,8 +161,13 @@ public final class AnnouncedKey {
         return state != State.ANNOUNCED && lease.isInSync();
     }
 
-    synchronized boolean wasDeletedByOthers() {
-        return state == State.DELETED_BY_OTHERS;
+    /** Returns the reason why the key is never written again. */
+    synchronized Optional<String> givenUpBecause() {
+        return switch (state) {
+            case WITHDRAWN, ANNOUNCED -> Optional.empty();
+            case DELETED_BY_OTHERS -> Optional.of("another client deleted the key" + REMEDY);
+            case REPLACED -> Optional.of("another member has taken over while the key was absent" + REMEDY);
+        };
     }
 
     @Nullable
