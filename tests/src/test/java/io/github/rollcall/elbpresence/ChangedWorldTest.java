@@ -304,8 +304,8 @@ class ChangedWorldTest {
     @ParameterizedTest
     @CsvSource({"drian, '', 78", "drian, --remote, 78", "short, '', 0"})
     void aWrongHookFailsACommandAlsoIfTheRealHookTimesOut(String hook, String remote, int exit) {
-        api.deregistrationDelay(ofSeconds(300)).with(ID);
-        instance.moveTo(aws.group("staging").terminationHook("short", ofSeconds(120)));
+        api.deregistrationDelay(ofMinutes(5)).with(ID);
+        instance.moveTo(aws.group("staging").terminationHook("short", ofMinutes(2)));
         instance.terminate();
 
         assertThat(exitCode(tool(("--target-group api --termination-hook " + hook + " " + remote).strip())
