@@ -167,6 +167,25 @@ class ManagerCheckTest {
         assertThat(row.detail()).contains(change);
     }
 
+    /** The message has the form in Route 53's guide, "Protecting records from changes". */
+    @Test
+    void aProtectedRecordSetFailsTheCheck() {
+        iam.answer(
+                "route53:ChangeResourceRecordSets",
+                _ -> Response.error(
+                        400,
+                        "InvalidChangeBatch",
+                        "RRSet with DNS name www.example.com., type A is protected and cannot be changed."));
+        put(WWW + "/multiple/10.0.0.1");
+
+        InProcess.Run run = check().run();
+
+        CheckReport.Row row = CheckReport.of(run).row(WWW + " change");
+        assertThat(row.result()).isEqualTo("failed");
+        assertThat(row.detail()).contains("www.example.com", "protection");
+        assertThat(run.exit()).isEqualTo(78);
+    }
+
     @Test
     void announceNamesTheActionForTheClassicDrainTime() {
         String action = "elasticloadbalancing:DescribeLoadBalancerAttributes";

@@ -1,7 +1,6 @@
 package io.github.rollcall.containers.check;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.internal.Permission;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
@@ -13,6 +12,7 @@ import io.github.rollcall.loadbalancer.internal.TargetCheck;
 import io.github.rollcall.loadbalancer.internal.TargetChecks;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.internal.AwsMemberSource;
+import io.github.rollcall.membership.internal.Route53Permissions;
 import io.github.rollcall.tool.ExitCode;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +23,6 @@ import org.jspecify.annotations.NullMarked;
 /** Checks the load balancers and hosted zones that a lifecycle hook makes etcd-presence observe. It only reads. */
 @NullMarked
 public final class ObservedBalancerChecks {
-    /** Route 53 authorizes the request and then reports that this change does not exist. */
-    private static final String NO_CHANGE = "C00000000000000000000";
-
     private ObservedBalancerChecks() {}
 
     /**
@@ -81,7 +78,7 @@ public final class ObservedBalancerChecks {
         list.add(
                 label,
                 aws,
-                clients -> new Permission("route53:ListResourceRecordSets", arn(key, "hostedzone/" + zone))
+                clients -> Route53Permissions.onZone("route53:ListResourceRecordSets", key.region(), zone)
                         .call(() -> new AwsMemberSource(clients).addresses(key))
                         .map(addresses ->
                                 Finding.ok("the hosted zone exists; addresses of the name: " + addresses.size()))
@@ -90,14 +87,7 @@ public final class ObservedBalancerChecks {
         list.add(
                 label + " changes",
                 aws,
-                clients -> new Permission("route53:GetChange", arn(key, "change/*"))
-                        .probe(() -> new AwsMemberSource(clients).isInSync(key, NO_CHANGE))
+                clients -> Route53Permissions.probeChangeStatus(clients, key.region())
                         .orWarning("a change is assumed to take 60s"));
-    }
-
-    /** The ARNs of Route 53 have no region and no account. */
-    private static String arn(BalancerKey key, String resource) {
-        String partition = Permission.arn("route53", key.region(), resource).split(":", 3)[1];
-        return "arn:" + partition + ":route53:::" + resource;
     }
 }

@@ -30,6 +30,7 @@ import io.github.rollcall.membership.MemberKey;
 import io.github.rollcall.membership.internal.CurrentKeysCheck;
 import io.github.rollcall.membership.internal.CurrentKeysCheck.Expected;
 import io.github.rollcall.membership.internal.Propagation;
+import io.github.rollcall.membership.internal.Route53Permissions;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
@@ -179,7 +180,10 @@ public final class AnnounceCheck {
                         .orElseGet(() -> BalancerChecks.missing(id)));
         if (id.kind() == LoadBalancerId.Kind.ROUTE53) {
             if (needsAws()) {
-                list.add("route53:GetChange", account, clients -> Route53Checks.changeStatus(clients, id));
+                list.add(
+                        "route53:GetChange",
+                        account,
+                        clients -> Route53Permissions.probeChangeStatus(clients, id.region()));
             }
             list.report(id + " drain", dnsLinger(waits.linger().of(key.balancer())));
             return;

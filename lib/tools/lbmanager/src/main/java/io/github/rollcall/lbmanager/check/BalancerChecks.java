@@ -38,7 +38,7 @@ final class BalancerChecks {
         Permission listing = switch (id.kind()) {
             case ELB -> Permission.of("elasticloadbalancing:DescribeLoadBalancers");
             case ALB -> Permission.of("elasticloadbalancing:DescribeTargetGroups");
-            case ROUTE53 -> new Permission("route53:ListResourceRecordSets", Route53Checks.zoneArn(id));
+            case ROUTE53 -> Route53Checks.onZone("route53:ListResourceRecordSets", id);
         };
         Observation observation = listing.call(() -> Observation.read(api, id));
         if (observation instanceof Observation.Failed failed) {

@@ -19,6 +19,7 @@ import io.github.rollcall.lbmanager.reconcile.Observation;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.TargetCheck;
 import io.github.rollcall.loadbalancer.internal.TargetChecks;
+import io.github.rollcall.membership.internal.Route53Permissions;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.List;
@@ -185,6 +186,7 @@ public final class DaemonCheck {
     }
 
     private Finding changeStatus(LoadBalancerId name) {
-        return Route53Checks.changeStatus(aws, name).orWarning("without it, a switch-over always waits for 60 seconds");
+        return Route53Permissions.probeChangeStatus(aws, name.region())
+                .orWarning("without it, a switch-over always waits for 60 seconds");
     }
 }

@@ -10,11 +10,13 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.ManagerRemedies;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.internal.AddressRecords;
+import io.github.rollcall.membership.internal.Route53Permissions;
 import io.github.rollcall.tool.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -39,13 +41,12 @@ final class Route53Checks {
 
     private Route53Checks() {}
 
-    static String zoneArn(LoadBalancerId name) {
-        return arn(name, "hostedzone/" + name.zone());
+    static Permission onZone(String action, LoadBalancerId name) {
+        return Route53Permissions.onZone(action, name.region(), name.zone());
     }
 
-    private static String arn(LoadBalancerId name, String resource) {
-        String partition = Permission.arn("route53", name.region(), resource).split(":", -1)[1];
-        return "arn:" + partition + ":route53:::" + resource;
+    private static String zoneArn(LoadBalancerId name) {
+        return onZone(CHANGE, name).resource();
     }
 
     /**
@@ -153,29 +154,32 @@ final class Route53Checks {
     /** Returns ok only if the batch is authorized and then rejected. The rejection also tells whether the name is in the zone. */
     private static Finding probe(AwsClients aws, LoadBalancerId name, List<Change> changes) {
         Route53Client client = aws.client(Route53Client.builder(), name.region());
-        Finding finding = new Permission(CHANGE, zoneArn(name))
+        Finding finding = onZone(CHANGE, name)
                 .probeRejection(
                         () -> client.changeResourceRecordSets(r -> r.hostedZoneId(name.zone())
                                 .changeBatch(batch ->
                                         batch.comment("rollcall-check-probe").changes(changes))),
-                        error -> AwsErrors.code(error).equals("InvalidChangeBatch") && !isOutsideZone(error.problem()));
-        if (finding.isFailed() && isOutsideZone(finding.detail())) {
-            return Finding.failed(
+                        error -> AwsErrors.code(error).equals("InvalidChangeBatch")
+                                && obstacle(name, error.problem()).isEmpty());
+        return finding.isFailed() ? obstacle(name, finding.detail()).orElse(finding) : finding;
+    }
+
+    /** Recognizes the rejections that would also apply to a valid change. Route 53 gives them the same code as any other. */
+    private static Optional<Finding> obstacle(LoadBalancerId name, String message) {
+        if (message.contains("is protected and cannot be changed")) {
+            return Optional.of(
+                    Finding.failed(
+                            ExitCode.CONFIG,
+                            name.domain() + " has a record set protection, so Route 53 rejects every change: "
+                                    + message,
+                            "check that the keys name the right domain, and ask the owner of the protection whether lbmanager may change it"));
+        }
+        if (message.contains("not permitted in zone")) {
+            return Optional.of(Finding.failed(
                     ExitCode.CONFIG,
                     name.domain() + " does not belong in the hosted zone " + name.zone(),
-                    "the zone ID or the domain name in the keys is wrong; " + ManagerRemedies.KEYS);
+                    "the zone ID or the domain name in the keys is wrong; " + ManagerRemedies.KEYS));
         }
-        return finding;
-    }
-
-    private static boolean isOutsideZone(String message) {
-        return message.contains("not permitted in zone");
-    }
-
-    /** Requests the status of a change that does not exist. */
-    static Finding changeStatus(AwsClients aws, LoadBalancerId name) {
-        Route53Client client = aws.client(Route53Client.builder(), name.region());
-        return new Permission("route53:GetChange", arn(name, "change/*"))
-                .probe(() -> client.getChange(r -> r.id("C0000000000000")), "NoSuchChange");
+        return Optional.empty();
     }
 }
