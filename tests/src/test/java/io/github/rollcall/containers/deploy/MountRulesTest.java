@@ -30,6 +30,12 @@ class MountRulesTest {
             bind:/srv:/data       | bind:/srv:/data:ro    | false |
             bind:/srv:/data:ro    | bind:/srv:/data       | false |
             bind:/srv:/data       | bind:/mnt:/other      | false |
+            volume:db/a:/data     | volume:db/b:/data     | false | warning: stays in the folder a of the volume db
+            volume:db:/data       | volume:db/b:/data     | true  | warning: copy it into the folder b of the volume db
+            volume:db/a:/data     | volume:db/./a/:/data  | true  |
+            volume:db/a:/data     | volume:db/a:/data     | false | refusal: two replicas will share
+            volume:db/a:/data     | volume:db/a/b:/other  | false | refusal: two replicas will share
+            volume:db/a:/data     | volume:db/ab:/other   | false |
             tmpfs::/data          | tmpfs::/data          | false |
             """)
     void mounts(String old, String next, boolean hasReplicaCount, String expected) {

@@ -87,6 +87,17 @@ public final class InspectedReplica {
     public InspectedReplica mount(String cell) {
         if (cell != null) {
             String[] parts = cell.split(":", -1);
+            if (parts[0].equals("volume") && parts[1].contains("/")) {
+                String[] source = parts[1].split("/", 2);
+                parts[1] = source[0];
+                inspected
+                        .withObject("/HostConfig")
+                        .withArrayProperty("Mounts")
+                        .addObject()
+                        .put("Target", parts[2])
+                        .putObject("VolumeOptions")
+                        .put("Subpath", source[1]);
+            }
             inspected
                     .withArrayProperty("Mounts")
                     .addObject()

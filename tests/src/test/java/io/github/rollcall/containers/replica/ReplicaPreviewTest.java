@@ -88,6 +88,17 @@ class ReplicaPreviewTest {
     }
 
     @Test
+    void aMountNamesTheFolderOfItsVolume() {
+        Replica replica = preview("""
+                'tmpfs': ['/cache'], 'volumes': [{'type': 'volume', 'source': 'data', 'target': '/data/', 'volume': {'subpath': 'v2'}}]
+                """);
+
+        assertThat(replica.mounts())
+                .map(Mount::describeSource)
+                .containsExactly("the folder v2 of the volume shop_data");
+    }
+
+    @Test
     void theMountsOfTheServiceReplaceTheVolumesOfItsImage() {
         Replica replica = preview("""
                 'tmpfs': ['/cache:size=1m'], 'secrets': [{'source': 'key'}, {'source': 'token'}],

@@ -57,6 +57,14 @@ public final class ReplicaPreview {
                 .keySet()
                 .forEach(replica.withObject("/NetworkSettings/Networks")::putObject);
         replica.putArray("Mounts").addAll(mounts(model, settings, defaults).values());
+        for (JsonNode one : settings.path("volumes")) {
+            replica.withObject("/HostConfig")
+                    .withArrayProperty("Mounts")
+                    .addObject()
+                    .put("Target", one.path("target").asText())
+                    .putObject("VolumeOptions")
+                    .put("Subpath", one.at("/volume/subpath").asText());
+        }
         return replica;
     }
 
@@ -136,7 +144,7 @@ public final class ReplicaPreview {
     }
 
     /** Removes redundant slashes and dots, as Docker does. Java's paths would reject characters that the locale lacks. */
-    private static String clean(String path) {
+    static String clean(String path) {
         return path.replaceAll("(/\\.?)+(?=/)", "").replaceFirst("(?<=.)/\\.?$", "");
     }
 }

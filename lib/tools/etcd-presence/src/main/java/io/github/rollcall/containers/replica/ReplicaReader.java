@@ -123,12 +123,25 @@ public record ReplicaReader(Function<RunningContainer, Publication> rules, Funct
             String type = mount.path("Type").asText();
             boolean isWritable = mount.path("RW").asBoolean();
             if (type.equals("volume")) {
-                mounts.add(new Mount(path, Mount.Kind.VOLUME, mount.path("Name").asText(), isWritable));
+                mounts.add(new Mount(
+                        path, Mount.Kind.VOLUME, mount.path("Name").asText(), subpath(inspected, path), isWritable));
             } else if (type.equals("bind")) {
                 mounts.add(new Mount(path, Mount.Kind.BIND, mount.path("Source").asText(), isWritable));
             }
         }
         return mounts.stream().sorted(Comparator.comparing(Mount::path)).toList();
+    }
+
+    /** Docker shows the subpath of a volume only in the container's configuration. */
+    private static String subpath(JsonNode inspected, String path) {
+        for (JsonNode mount : inspected.at("/HostConfig/Mounts")) {
+            if (ReplicaPreview.clean(mount.path("Target").asText()).equals(path)) {
+                return ReplicaPreview.clean(
+                                "/" + mount.at("/VolumeOptions/Subpath").asText() + "/")
+                        .substring(1);
+            }
+        }
+        return "";
     }
 
     /** A container without a process has nothing mounted, and would follow the changed links at its own next start. */
