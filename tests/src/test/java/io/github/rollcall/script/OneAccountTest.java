@@ -26,6 +26,7 @@ class OneAccountTest {
     private static final Map<String, String> VARIABLES =
             Map.of("AWS_REGION", "eu-west-3", "AWS_ACCESS_KEY_ID", "AKIASCRIPT", "AWS_SECRET_ACCESS_KEY", "test");
 
+    /** This process has {@code AWS_REGION=us-east-1}, so that value is an inherited one. */
     @ParameterizedTest
     @CsvSource({
         "--profile=prod,     '',                AWS_PROFILE=prod AWS_DEFAULT_PROFILE=prod AWS_REGION=us-west-2",
@@ -33,6 +34,9 @@ class OneAccountTest {
         "--aws-retries=1,    AWS_ACCESS_KEY_ID=AKIAOWN, AWS_ACCESS_KEY_ID=AKIAOWN AWS_REGION=us-west-2",
         "--region=eu-west-1, '',                AWS_PROFILE=old AWS_ACCESS_KEY_ID=AKIAOLD AWS_REGION=eu-west-1 AWS_DEFAULT_REGION=eu-west-1",
         "--aws-retries=1,    AWS_REGION=eu-west-1, AWS_PROFILE=old AWS_ACCESS_KEY_ID=AKIAOLD AWS_REGION=eu-west-1 AWS_DEFAULT_REGION=eu-west-1",
+        "--aws-retries=1,    AWS_REGION=us-east-1, AWS_PROFILE=old AWS_ACCESS_KEY_ID=AKIAOLD AWS_REGION=us-east-1 AWS_DEFAULT_REGION=us-east-1",
+        "--endpoint-url=http://127.0.0.1:5, '', AWS_PROFILE=old AWS_ACCESS_KEY_ID=AKIAOLD AWS_REGION=us-west-2 AWS_ENDPOINT_URL=http://127.0.0.1:5",
+        "--aws-retries=1,    AWS_ENDPOINT_URL=http://127.0.0.1:5, AWS_PROFILE=old AWS_ACCESS_KEY_ID=AKIAOLD AWS_REGION=us-west-2 AWS_ENDPOINT_URL=http://127.0.0.1:5",
         "--aws-retries=1,    '',                AWS_PROFILE=old AWS_ACCESS_KEY_ID=AKIAOLD AWS_REGION=us-west-2"
     })
     void aCommandGetsWhatTheScriptHasSelected(String option, String own, String expected) {

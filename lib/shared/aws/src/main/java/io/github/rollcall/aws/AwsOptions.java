@@ -74,8 +74,12 @@ public sealed class AwsOptions extends OptionGroup {
                 name.isBlank() || RegionNames.isPlausible(name.strip()),
                 "--region is " + Printable.quote(name) + ": expected " + RegionNames.expectation(name));
         region = name;
+        keepForCommands(AwsEnvironment.REGION_OPTION, name);
+    }
+
+    private void keepForCommands(String option, String value) {
         Map<String, String> variables = new HashMap<>(environment());
-        variables.put(AwsEnvironment.REGION_OPTION, name);
+        variables.put(option, value);
         readEnvironment(Map.copyOf(variables));
     }
 
@@ -86,6 +90,7 @@ public sealed class AwsOptions extends OptionGroup {
             description = "Send AWS calls to this URL (default: AWS_ENDPOINT_URL, else the region's endpoints).")
     void setEndpoint(String url) {
         endpoint = AwsEnvironment.url("--endpoint-url", url);
+        keepForCommands(AwsEnvironment.ENDPOINT_OPTION, url);
     }
 
     @Option(

@@ -29,6 +29,9 @@ public final class AwsEnvironment {
     /** The value of this option is kept among the variables too, for the commands of a script. */
     public static final String REGION_OPTION = "--region";
 
+    /** The value of this option is kept among the variables for the same reason. */
+    public static final String ENDPOINT_OPTION = "--endpoint-url";
+
     /** The system properties with which the AWS SDK for Java overrides variables of the process. */
     private static final Map<String, String> PROPERTIES = Map.ofEntries(
             Map.entry("AWS_PROFILE", "aws.profile"),

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Gives a command the identity and the region that its script has selected. It makes no request. */
+/** Gives a command the identity, the region and the endpoint that its script has selected. It makes no request. */
 @NullMarked
 public record CommandVariables(AwsEnvironment script) {
     /** Version 1 of the AWS CLI prefers the second name in each of these pairs, and most other clients prefer the first. */
@@ -38,9 +38,13 @@ public record CommandVariables(AwsEnvironment script) {
         }
         script.get(AwsEnvironment.REGION_OPTION)
                 .or(() -> script.shellOption("region", REGION.toArray(String[]::new)))
-                .or(() ->
-                        REGION.stream().flatMap(name -> ownValue(name).stream()).findFirst())
+                .or(() -> REGION.stream()
+                        .flatMap(name -> script.get(name).stream())
+                        .findFirst())
                 .ifPresent(region -> REGION.forEach(name -> command.put(name, region)));
+        script.get(AwsEnvironment.ENDPOINT_OPTION)
+                .or(() -> script.get(AwsEnvironment.ENDPOINT))
+                .ifPresent(url -> command.put(AwsEnvironment.ENDPOINT, url));
     }
 
     private static Stream<String> identity() {
