@@ -7,6 +7,8 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.script.Rollcall;
+import io.github.rollcall.tool.Log;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -66,6 +68,29 @@ class StuckLogReaderTest extends ElbPresenceScene {
         assertThat(run.signal("TERM").exit()).isEqualTo(143);
 
         assertThat(moto.members(web)).isEmpty();
+    }
+
+    /** A script with its own {@code main}, which logs and then acts. */
+    static final class PlainScript {
+        private PlainScript() {}
+
+        static void main() {
+            try (Rollcall rc = Rollcall.open()) {
+                Log.of("script").info("starting");
+                rc.run("sh", "-c", "exit 7");
+            }
+        }
+    }
+
+    @Test
+    void aScriptActsAndExits() {
+        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+        Run run = closedAfterwards(ToolRunner.command(
+                        System.getProperty("java.home") + "/bin/java", "-cp", classPath, PlainScript.class.getName())
+                .under("python3", "-c", FULL_PIPE)
+                .start());
+
+        assertThat(run.exit()).isEqualTo(7);
     }
 
     @Test

@@ -34,7 +34,7 @@ public final class Log {
 
     private static volatile Settings ofProcess = new Settings(Format.text, Level.INFO, Log::print);
 
-    private static final Duration FLUSH = Duration.ofSeconds(2);
+    private static final Duration FLUSH = LogQueue.AT_EXIT;
 
     private static final Logger ROOT = Logger.getLogger("");
 

@@ -16,6 +16,7 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
+import io.github.rollcall.tool.internal.LogQueue;
 import io.github.rollcall.tool.internal.UncaughtFailures;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
@@ -81,6 +82,7 @@ public final class Rollcall implements AutoCloseable {
     public static Rollcall open(String... options) {
         Log.configure(Log.Format.text, Level.INFO);
         UncaughtFailures.exitWithTheirCode(LOG);
+        LogQueue.OF_PROCESS.startForMain();
         return open(System.getenv(), options);
     }
 
@@ -293,7 +295,7 @@ public final class Rollcall implements AutoCloseable {
 
     /**
      * Runs a command with the script's standard streams, and waits for it. No shell is involved. The command gets this
-     * entry point's profile and region in {@code AWS_PROFILE} and {@code AWS_REGION}. Keys that would override that profile are removed.
+     * entry point's profile, region and endpoint in AWS's variables. Keys that would override that profile are removed.
      *
      * @throws RollcallException with the command's exit code, unless that is 0
      */

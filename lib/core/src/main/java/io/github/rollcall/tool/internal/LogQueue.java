@@ -23,6 +23,9 @@ public final class LogQueue {
     /** The queue of this process. */
     public static final LogQueue OF_PROCESS = new LogQueue(1024 * 1024, Duration.ofMillis(200), LogQueue::warn);
 
+    /** The time that the remaining lines get before the process exits. */
+    public static final Duration AT_EXIT = Duration.ofSeconds(2);
+
     private record Write(int size, Runnable action) {}
 
     private final int capacity;
@@ -59,6 +62,14 @@ public final class LogQueue {
             Thread thread = new DaemonThreads("log").newThread(this::serve);
             thread.start();
             writer = thread;
+        }
+    }
+
+    /** Starts the thread for a plain {@code main} method, and flushes the queue at the exit. This has no effect on other threads. */
+    public synchronized void startForMain() {
+        if (Thread.currentThread().getName().equals("main") && writer == null) {
+            start();
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> flush(AT_EXIT), "log-flush"));
         }
     }
 

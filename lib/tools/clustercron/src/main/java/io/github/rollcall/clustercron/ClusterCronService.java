@@ -265,7 +265,7 @@ public final class ClusterCronService {
             return options.now ? ExitCode.TEMPORARY : ExitCode.CONFIG;
         }
         if (StatusLine.isTerminal()) {
-            System.err.println("clustercron: " + reason.message());
+            StatusLine.STDERR.print("clustercron: " + reason.message() + "\n");
         }
         return options.skipExitCode;
     }
