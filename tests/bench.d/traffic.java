@@ -27,10 +27,12 @@ import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.traffic.Contender;
 import io.github.rollcall.harness.traffic.Losses;
 import io.github.rollcall.harness.traffic.ManagedFleet;
+import io.github.rollcall.harness.traffic.ReplacedFleet;
 import io.github.rollcall.harness.traffic.Scene;
 import io.github.rollcall.harness.traffic.WebFleet;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,11 +109,17 @@ class TrafficBench {
     private static Stream<Row> ofLbManager() {
         ToolRunner tool = ToolRunner.bundled("lbmanager");
         String immediately = "--policy sync --switch-timeout 0";
-        return Stream.of(ManagedFleet.Change.values())
-                .flatMap(change -> Stream.of(
-                        row(change, "no tool", Optional.empty()),
-                        row(change, "lbmanager", Optional.of(tool)),
-                        row(change, "lbmanager " + immediately, Optional.of(tool.args(immediately.split(" ", -1))))));
+        Map<String, Optional<ToolCommand>> contenders = new LinkedHashMap<>();
+        contenders.put("no tool", Optional.empty());
+        contenders.put("lbmanager", Optional.of(tool));
+        contenders.put("lbmanager " + immediately, Optional.of(tool.args(immediately.split(" ", -1))));
+        return Stream.concat(
+                Stream.of(ManagedFleet.Change.values())
+                        .flatMap(change ->
+                                contenders.entrySet().stream().map(one -> row(change, one.getKey(), one.getValue()))),
+                contenders.entrySet().stream()
+                        .map(one -> new Row(
+                                ReplacedFleet.TITLE + ": " + one.getKey(), () -> ReplacedFleet.play(one.getValue()))));
     }
 
     private static Row row(ManagedFleet.Change change, String contender, Optional<ToolCommand> tool) {

@@ -80,7 +80,8 @@ public final class ManagedFleet {
         }
     }
 
-    private static WebFleet.Result measure(
+    /** Makes a change while requests arrive, and counts the failures. */
+    static WebFleet.Result measure(
             Haproxy haproxy, TargetGroupFollower follower, Runnable add, Optional<ToolRun> daemon)
             throws InterruptedException, ExecutionException {
         try (Requests requests = new Requests(haproxy.port())) {

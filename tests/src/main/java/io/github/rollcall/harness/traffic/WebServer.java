@@ -8,9 +8,12 @@ import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -25,6 +28,8 @@ final class WebServer implements AutoCloseable {
     private final int port = Ports.next();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger slowRequests = new AtomicInteger();
+    private final Deque<Long> recentRequests = new ArrayDeque<>();
+    private volatile int capacity = Integer.MAX_VALUE;
     private volatile ServerSocket listener;
 
     WebServer() throws IOException {
@@ -38,6 +43,17 @@ final class WebServer implements AutoCloseable {
     /** Returns the number of slow requests that have arrived. Health checks are not slow. */
     int slowRequests() {
         return slowRequests.get();
+    }
+
+    /** Makes the server drop the requests that exceed this number in one second. */
+    void limitTo(int requestsPerSecond) {
+        capacity = requestsPerSecond;
+    }
+
+    private synchronized boolean admits() {
+        long now = System.nanoTime();
+        recentRequests.removeIf(time -> now - time > TimeUnit.SECONDS.toNanos(1));
+        return recentRequests.size() < capacity && recentRequests.add(now);
     }
 
     void stop() throws IOException {
@@ -75,7 +91,7 @@ final class WebServer implements AutoCloseable {
                     .lines()
                     .takeWhile(line -> !line.isEmpty())
                     .toList();
-            if (head.isEmpty()) {
+            if (head.isEmpty() || !admits()) {
                 return;
             }
             long millis = Long.parseLong(head.get(0).split(" ", -1)[1].substring(1));
