@@ -21,6 +21,7 @@ import io.github.rollcall.clustercron.history.Recording;
 import io.github.rollcall.clustercron.history.RunRecord;
 import io.github.rollcall.clustercron.slot.Slot;
 import io.github.rollcall.clustercron.slot.SlotLength;
+import io.github.rollcall.clustercron.slot.SlotShift;
 import io.github.rollcall.clustercron.store.StoreChoice;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
@@ -34,6 +35,7 @@ import io.github.rollcall.tool.internal.Retry;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
@@ -89,32 +91,35 @@ public final class ClusterJobs {
         if (slot.compareTo(SHORTEST_SLOT) < 0 || slot.compareTo(LONGEST_SLOT) > 0) {
             throw new RollcallException(ExitCode.USAGE, "the slot is " + slot + ": expected 2 seconds to 50 years");
         }
-        Slot current =
-                Slot.at(time.instant(), JobNames.checked("the job", job), new SlotLength.Fixed(slot), ZoneOffset.UTC);
+        Instant start = time.instant();
+        SlotLength length = new SlotLength.Fixed(slot);
+        Slot current = Slot.at(start, JobNames.checked("the job", job), length, ZoneOffset.UTC);
         Supplier<JobStore> jobs = store(store);
         InstanceIdentity instance = self.get();
         Shutdown shutdown = Shutdown.byCode();
         FleetReader reader = new FleetReader(nodes);
         ElectionResult election = new Elector(nodes.toString(), () -> reader.health(aws.get(), self), null, shutdown)
                 .elect(instance, Elector.USUAL_RETRY);
-        if (election instanceof Undecided undecided) {
-            throw undecided.failure();
-        }
-        if (!(election instanceof Elected)) {
+        boolean isMaster = switch (election) {
+            case Elected _ -> true;
+            case ElectionResult.NotElected _ -> false;
+            case Undecided undecided -> throw undecided.failure();
+        };
+        if (!isMaster) {
             return false;
         }
         Recording recording = new Recording(new Expectation.Unchanged(), Optional.empty());
-        JobPlan plan = new JobPlan(job, Optional.of(current), false, recording);
+        Optional<SlotShift> shift =
+                SlotShift.at(start, job, length, ZoneOffset.UTC, ZoneId.systemDefault(), Duration.ZERO);
+        JobPlan plan = new JobPlan(job, Optional.of(current), false, recording, Optional.empty(), shift);
         AtomicReference<Throwable> failure = new AtomicReference<>();
         Optional<RunResult> result = new CoordinatedRun(jobs.get(), plan, instance.id(), shutdown, time)
                 .run(Turn.NOW, mayRetry -> run(block, current, failure));
-        if (failure.get() instanceof Error error) {
-            throw error;
-        }
-        if (failure.get() instanceof RuntimeException exception) {
-            throw exception;
-        }
-        return result.isPresent();
+        return switch (failure.get()) {
+            case Error error -> throw error;
+            case RuntimeException exception -> throw exception;
+            case null, default -> result.isPresent();
+        };
     }
 
     /** Elects the master of a fleet, to which this instance need not belong. It fails if the master cannot be determined. */
