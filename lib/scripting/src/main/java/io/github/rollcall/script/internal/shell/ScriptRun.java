@@ -54,10 +54,11 @@ public final class ScriptRun implements AutoCloseable {
             Prelude.snippets().forEach(snippet -> run.evaluate(name, snippet));
             run.evaluate(name, Prelude.arguments(arguments));
             for (ScriptReader.Part part : parts) {
-                if (part instanceof ScriptReader.Code code) {
-                    run.evaluate(code.place(), code.source());
-                } else if (part instanceof ScriptReader.Exit exit) {
-                    return run.exitCode(exit);
+                switch (part) {
+                    case ScriptReader.Code code -> run.evaluate(code.place(), code.source());
+                    case ScriptReader.Exit exit -> {
+                        return run.exitCode(exit);
+                    }
                 }
             }
             return ExitCode.OK;

@@ -57,23 +57,22 @@ final class HealthWait {
         if (!clock.polls().run(List.of(this::poll), timeout)) {
             throw new RollcallException(ExitCode.TEMPORARY, "interrupted");
         }
-        if (last instanceof Listed listed && listed.healthy() >= count) {
-            return;
-        }
         String after = " after " + Durations.format(timeout);
-        if (last instanceof Unknown unknown) {
-            throw new RollcallException(
-                    ExitCode.TEMPORARY, name + ": the health is unknown" + after + ": " + unknown.reason);
-        }
-        if (last instanceof Listed listed) {
-            String others = members.apply(listed.place, listed.rows).stream()
-                    .filter(member -> !member.isHealthy())
-                    .map(member -> member.member() + " is " + member.state().words() + " (" + member.reason() + ")")
-                    .collect(Collectors.joining("; "));
-            throw new RollcallException(
-                    ExitCode.TEMPORARY,
-                    name + ": " + listed.healthy() + " of " + count + " required members are healthy" + after + "; "
-                            + (others.isEmpty() ? "no other member is registered" : others));
+        switch (last) {
+            case Listed listed when listed.healthy() >= count -> {}
+            case Unknown(String reason) ->
+                throw new RollcallException(
+                        ExitCode.TEMPORARY, name + ": the health is unknown" + after + ": " + reason);
+            case Listed listed -> {
+                String others = members.apply(listed.place, listed.rows).stream()
+                        .filter(member -> !member.isHealthy())
+                        .map(member -> member.member() + " is " + member.state().words() + " (" + member.reason() + ")")
+                        .collect(Collectors.joining("; "));
+                throw new RollcallException(
+                        ExitCode.TEMPORARY,
+                        name + ": " + listed.healthy() + " of " + count + " required members are healthy" + after + "; "
+                                + (others.isEmpty() ? "no other member is registered" : others));
+            }
         }
     }
 

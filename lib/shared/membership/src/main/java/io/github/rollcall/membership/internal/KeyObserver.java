@@ -69,8 +69,10 @@ public final class KeyObserver {
         });
         return !period.isOver()
                 && results.values().stream()
-                        .allMatch(result ->
-                                result instanceof WaitResult.Reached || result instanceof WaitResult.Presumed);
+                        .allMatch(result -> switch (result) {
+                            case WaitResult.Reached _, WaitResult.Presumed _ -> true;
+                            case WaitResult.TimedOut _, WaitResult.Failed _, WaitResult.Cancelled _ -> false;
+                        });
     }
 
     /**
@@ -80,20 +82,22 @@ public final class KeyObserver {
     public LeaveOutcome awaitDrain(Collection<MemberKey> keys, Duration timeout, Period period) {
         Map<BalancerKey, WaitResult> results =
                 await(DnsChangeLog.Kind.REMOVAL, state -> state == TrafficState.DRAINED, keys, timeout, period);
-        if (results.containsValue(new WaitResult.Cancelled())) {
-            return new LeaveOutcome.Withdrawn();
-        }
-        LeaveOutcome outcome = new LeaveOutcome.Drained();
+        Optional<LeaveOutcome> late = Optional.empty();
+        Optional<LeaveOutcome> presumed = Optional.empty();
         for (Map.Entry<BalancerKey, WaitResult> entry : results.entrySet()) {
             String name = entry.getKey() + ": ";
-            if (entry.getValue() instanceof WaitResult.TimedOut late) {
-                outcome = new LeaveOutcome.TimedOut(name + late.reason());
-            } else if (entry.getValue() instanceof WaitResult.Presumed presumed
-                    && outcome instanceof LeaveOutcome.Drained) {
-                outcome = new LeaveOutcome.Presumed(name + presumed.reason());
+            switch (entry.getValue()) {
+                // This wait fails only for a load balancer that does not exist.
+                case WaitResult.Reached _, WaitResult.Failed _ -> {}
+                case WaitResult.Cancelled _ -> {
+                    return new LeaveOutcome.Withdrawn();
+                }
+                case WaitResult.TimedOut(_, String reason) -> late = Optional.of(new LeaveOutcome.TimedOut(name + reason));
+                case WaitResult.Presumed(String reason) ->
+                    presumed = presumed.or(() -> Optional.of(new LeaveOutcome.Presumed(name + reason)));
             }
         }
-        return outcome;
+        return late.orElse(presumed.orElse(new LeaveOutcome.Drained()));
     }
 
     /**

@@ -75,8 +75,10 @@ record TargetReading(ContainerTargets container, Announcement announcement, Memb
 
     /** Returns AWS's reason for the state, or the failure of the request. */
     String description() {
-        return reading instanceof MemberReading.Unknown unknown
-                ? String.valueOf(unknown.failure().getMessage())
-                : ((MemberReading.Known) reading).health().description();
+        return switch (reading) {
+            case MemberReading.Known(MemberHealth health) -> health.description();
+            case MemberReading.Unknown unknown ->
+                String.valueOf(unknown.failure().getMessage());
+        };
     }
 }

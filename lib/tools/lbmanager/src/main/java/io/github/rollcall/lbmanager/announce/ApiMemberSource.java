@@ -10,6 +10,7 @@ import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.internal.MemberSource;
+import io.github.rollcall.tool.RollcallException;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -42,11 +43,11 @@ public final class ApiMemberSource implements MemberSource {
     @Override
     public Optional<Set<Member>> addresses(BalancerKey name) {
         LoadBalancerId id = LoadBalancerId.of(name);
-        Observation observation = Observation.read(apis.of(id), id);
-        if (observation instanceof Observation.Failed failed) {
-            throw failed.cause();
-        }
-        return observation.known().map(Observation.Members::members);
+        return switch (Observation.read(apis.of(id), id)) {
+            case Observation.Members actual -> Optional.of(actual.members());
+            case Observation.Missing _, Observation.Unread _ -> Optional.empty();
+            case Observation.Failed(RollcallException cause) -> throw cause;
+        };
     }
 
     @Override

@@ -81,15 +81,20 @@ final class NameRecords {
         for (RRType type : List.of(RRType.A, RRType.AAAA)) {
             ResourceRecordSet old = sets.get(type);
             Set<String> before = old == null ? Set.of() : addresses(old).collect(Collectors.toSet());
-            if (edit instanceof Edit.Addresses addresses) {
-                Set<String> after = edited(before, type, addresses);
-                if (after.isEmpty() && old != null) {
-                    changes.add(AddressRecords.delete(old));
-                } else if (!after.equals(before)) {
-                    changes.add(AddressRecords.upsert(domain, type, after, ttl));
+            switch (edit) {
+                case Edit.Addresses addresses -> {
+                    Set<String> after = edited(before, type, addresses);
+                    if (after.isEmpty() && old != null) {
+                        changes.add(AddressRecords.delete(old));
+                    } else if (!after.equals(before)) {
+                        changes.add(AddressRecords.upsert(domain, type, after, ttl));
+                    }
                 }
-            } else if (old != null && !Objects.equals(old.ttl(), ttl.toSeconds())) {
-                changes.add(AddressRecords.upsert(domain, type, before, ttl));
+                case Edit.Ttl _ -> {
+                    if (old != null && !Objects.equals(old.ttl(), ttl.toSeconds())) {
+                        changes.add(AddressRecords.upsert(domain, type, before, ttl));
+                    }
+                }
             }
         }
         return changes;
