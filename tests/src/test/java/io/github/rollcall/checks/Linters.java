@@ -26,6 +26,9 @@ final class Linters {
     /** Every default check applies except one, because a JBang script is in the default package. */
     private static final String ERROR_PRONE = "-Xplugin:ErrorProne -Xep:DefaultPackage:OFF";
 
+    /** Flags two or more tests of one value that end with {@code else}. The check cannot see a chain without that branch. */
+    private static final String IF_CHAINS = " -Xep:IfChainToSwitch:ERROR -XepOpt:IfChainToSwitch:MinChainLength=2";
+
     /** These checks find faults that cost a user something. Only errors fail an exempt file. */
     private static final String FAULTS = Stream.of(
                     "NonAtomicVolatileUpdate",
@@ -49,7 +52,7 @@ final class Linters {
 
     private Linters() {}
 
-    /** Runs Error Prone's default checks, NullAway and {@code -Xlint}. */
+    /** Runs Error Prone's default checks, its check for a chain of {@code if} that should be a switch, NullAway and {@code -Xlint}. */
     static Run source(List<String> files, Path classes) throws IOException {
         return javac(
                 files,
@@ -57,7 +60,7 @@ final class Linters {
                 "-Werror",
                 // The three exceptions concern the class path and not the checked files.
                 "-Xlint:all,-processing,-classfile,-path",
-                ERROR_PRONE + " -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true"
+                ERROR_PRONE + IF_CHAINS + " -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true"
                         + " -XepOpt:NullAway:ExcludedFieldAnnotations=" + INJECTED);
     }
 

@@ -169,6 +169,16 @@ class NewCodeTest {
                         int count = 1;
                         return null;
                     }
+
+                    void print(Object state) {
+                        if (state instanceof String) {
+                            System.out.println("text");
+                        } else if (state instanceof Integer) {
+                            System.out.println("number");
+                        } else {
+                            System.out.println("other");
+                        }
+                    }
                 }
                 """).toString());
         List<String> raw = List.of(Files.writeString(folder.resolve("Raw.java"), "interface Raw { Class type(); }")
@@ -176,7 +186,7 @@ class NewCodeTest {
         List<String> shell = List.of(Files.writeString(folder.resolve("faulty"), "#!/bin/sh\nrm $1\n")
                 .toString());
 
-        assertRejected(Linters.source(java, folder), "[NullAway]");
+        assertRejected(Linters.source(java, folder), "[NullAway]", "[IfChainToSwitch]");
         assertRejected(Linters.source(raw, folder), "[rawtypes]");
         assertRejected(Linters.tests(java, folder), "[UnusedVariable]");
         assertRejected(Linters.exempt(java, folder), "[UnusedVariable]");
