@@ -265,7 +265,7 @@ class EtcdAwsCluster extends Tool {
 
 // These options make the JVM start faster and use less memory. See docs/java.md#the-options-in-the-scripts.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:CompileThresholdScaling=3 -Xms16m -Xmx64m
-//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true
+//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -XX:ErrorFile=/dev/null
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED
 //RUNTIME_OPTIONS -XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=60000
 //RUNTIME_OPTIONS -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000 -XX:CompileCommand=quiet

@@ -192,7 +192,7 @@ class EtcdPresence extends Tool {
 
 // These options make the JVM start faster and use less memory. See docs/java.md#the-options-in-the-scripts.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms8m
-//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true
+//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -XX:ErrorFile=/dev/null
 //RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false
 //RUNTIME_OPTIONS -Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled

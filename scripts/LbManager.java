@@ -300,7 +300,7 @@ class LbManager extends Tool {
 //RUNTIME_OPTIONS -XX:InitialRAMPercentage=0 -XX:MaxRAMPercentage=60
 //RUNTIME_OPTIONS -XX:MarkSweepAlwaysCompactCount=1 -XX:-ShrinkHeapInSteps -Dio.netty.allocator.type=unpooled
 //RUNTIME_OPTIONS -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30 --enable-native-access=ALL-UNNAMED
-//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true
+//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -XX:ErrorFile=/dev/null
 //RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=5000
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
 //COMPILE_OPTIONS --release 25 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
