@@ -68,11 +68,10 @@ public final class KeyObserver {
             }
         });
         return !period.isOver()
-                && results.values().stream()
-                        .allMatch(result -> switch (result) {
-                            case WaitResult.Reached _, WaitResult.Presumed _ -> true;
-                            case WaitResult.TimedOut _, WaitResult.Failed _, WaitResult.Cancelled _ -> false;
-                        });
+                && results.values().stream().allMatch(result -> switch (result) {
+                    case WaitResult.Reached _, WaitResult.Presumed _ -> true;
+                    case WaitResult.TimedOut _, WaitResult.Failed _, WaitResult.Cancelled _ -> false;
+                });
     }
 
     /**
@@ -92,7 +91,8 @@ public final class KeyObserver {
                 case WaitResult.Cancelled _ -> {
                     return new LeaveOutcome.Withdrawn();
                 }
-                case WaitResult.TimedOut(_, String reason) -> late = Optional.of(new LeaveOutcome.TimedOut(name + reason));
+                case WaitResult.TimedOut timedOut ->
+                    late = Optional.of(new LeaveOutcome.TimedOut(name + timedOut.reason()));
                 case WaitResult.Presumed(String reason) ->
                     presumed = presumed.or(() -> Optional.of(new LeaveOutcome.Presumed(name + reason)));
             }
