@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.lbmanager.reconcile.Refusals;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
@@ -160,7 +161,9 @@ class ChangePlanTest {
     @ValueSource(strings = {"", "%", "101%", "-1", "1.5", "ten", "1%%"})
     void aLimitIsANumberOrAPercentage(String text) {
         Options options = new Options();
-        new CommandLine(options).parseArgs("--max-removals=" + text);
+        new CommandLine(options)
+                .registerConverter(Duration.class, Durations::parse)
+                .parseArgs("--max-removals=" + text);
 
         assertThatThrownBy(options.changes::rules).hasMessageContaining("expected N or P%");
     }
