@@ -57,12 +57,12 @@ final class HealthWait {
         if (!clock.polls().run(List.of(this::poll), timeout)) {
             throw new RollcallException(ExitCode.TEMPORARY, "interrupted");
         }
-        String after = " after " + Durations.format(timeout);
         switch (last) {
             case Listed listed when listed.healthy() >= count -> {}
             case Unknown(String reason) ->
                 throw new RollcallException(
-                        ExitCode.TEMPORARY, name + ": the health is unknown" + after + ": " + reason);
+                        ExitCode.TEMPORARY,
+                        name + ": the health is unknown after " + Durations.format(timeout) + ": " + reason);
             case Listed listed -> {
                 String others = members.apply(listed.place, listed.rows).stream()
                         .filter(member -> !member.isHealthy())
@@ -70,7 +70,8 @@ final class HealthWait {
                         .collect(Collectors.joining("; "));
                 throw new RollcallException(
                         ExitCode.TEMPORARY,
-                        name + ": " + listed.healthy() + " of " + count + " required members are healthy" + after + "; "
+                        name + ": " + listed.healthy() + " of " + count + " required members are healthy after "
+                                + Durations.format(timeout) + "; "
                                 + (others.isEmpty() ? "no other member is registered" : others));
             }
         }
