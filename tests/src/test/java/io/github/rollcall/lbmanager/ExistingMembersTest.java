@@ -269,9 +269,9 @@ class ExistingMembersTest {
     void thePlanShowsWaitingMembersAsWaiting() {
         replaceByAnUnhealthyMember();
         String waiting = "wait i-1:8080 i-2:8080: deregistered when a new member is in service";
-        assertThat(lbmanager("plan").run().out()).contains("register i-3", waiting);
-        assertThat(lbmanager("plan", "--switch-timeout=0").run().out()).contains("deregister i-1:8080 i-2:8080");
+        assertThat(lbmanager("plan").run().out()).contains("register i-3", "deregister i-1:8080 i-2:8080");
         assertThat(lbmanager("--once", "--switch-timeout=1s").run().exit()).isEqualTo(75);
+        assertThat(lbmanager("plan", "--switch-timeout=0").run().out()).contains("deregister i-1:8080 i-2:8080");
 
         ToolRun plan = lbmanager("plan").run();
 
@@ -285,9 +285,11 @@ class ExistingMembersTest {
 
     @Test
     void thePlanShowsASwitchOverAsWaiting() {
+        api.failHealthChecks("i-3");
         server.put(SINGLE + "i-3", "");
+        assertThat(lbmanager("--once", "--switch-timeout=1s").run().exit()).isEqualTo(75);
 
-        assertThat(lbmanager("plan").run().out()).contains("register i-3", "wait i-1:8080 i-2:8080");
+        assertThat(lbmanager("plan").run().out()).startsWith("alb/us-east-1/api: wait i-1:8080 i-2:8080");
     }
 
     @Test

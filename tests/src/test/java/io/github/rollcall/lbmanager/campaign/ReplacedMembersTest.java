@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +27,6 @@ class ReplacedMembersTest {
     private static final Duration MOMENT = Duration.ofSeconds(3);
     private static final Duration WHILE = Duration.ofMinutes(4);
 
-    @AutoClose
     private final InProcess.Recording discardedLog = new InProcess.Recording();
 
     @AutoClose
@@ -38,6 +38,11 @@ class ReplacedMembersTest {
     private String maxRemovals = "100%";
     private int minMembers;
     private Replica daemon;
+
+    @AfterEach
+    void stopRecording() {
+        discardedLog.close();
+    }
 
     private void start() {
         ChangeRules rules = new ChangeRules(Policy.KEEP_EXISTING, minMembers, maxRemovals, SWITCH_TIMEOUT, false);

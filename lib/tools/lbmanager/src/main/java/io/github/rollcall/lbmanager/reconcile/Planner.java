@@ -193,7 +193,7 @@ public final class Planner {
     }
 
     /**
-     * Returns the members of a plan that would wait for a new member, if a daemon started now.
+     * Returns the members of a plan that are waiting for a new member. Nobody waits yet for a member that is not registered.
      *
      * @param health reads the health of the members, or returns nothing if it cannot. It is called only if members can wait.
      */
@@ -205,19 +205,17 @@ public final class Planner {
             Instant now) {
         Situation situation =
                 new Situation(state, keys, Set.of(), Set.of(), null, new Health.Unread(), Optional.empty(), 0, now);
-        if (plan.deregister().isEmpty() || !situation.hasKeys() || !removals.waitsForNewMembers(situation)) {
+        if (plan.deregister().isEmpty()
+                || plan.register().containsAll(situation.wanted())
+                || !removals.waitsForNewMembers(situation)) {
             return Set.of();
         }
         Collection<MemberHealth> response = health.get();
         if (response.isEmpty()) {
             return Set.of();
         }
-        Health.Reported reported = Health.Reported.of(response, plan.register());
-        situation = situation.with(reported);
-        ManagedRecord record = currentRecord(situation);
-        return removals.staying(
-                situation.with(record.withNewMembers(record.newMembers().with(plan.register(), now))),
-                plan.deregister(),
-                reported);
+        Health.Reported reported = Health.Reported.of(response, Set.of());
+        Situation informed = situation.with(reported);
+        return removals.staying(informed.with(currentRecord(informed)), plan.deregister(), reported);
     }
 }
