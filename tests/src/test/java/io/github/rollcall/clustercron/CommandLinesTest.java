@@ -86,6 +86,8 @@ class CommandLinesTest {
                 "! yes ERROR | grep -q ERROR && JOB",
                 "(yes ERROR | grep -q ERROR || JOB); true",
                 "(yes ERROR | grep -q ERROR) || JOB",
+                "yes ERROR | grep -q ERROR || { true; JOB; }",
+                "yes ERROR | grep -q ERROR || (:; JOB)",
                 "yes | head -1; yes ERROR | grep -q ERROR || JOB"
             })
     void aClosedPipeNeverChoosesABranch(String line) {
@@ -93,6 +95,24 @@ class CommandLinesTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(141);
         assertThat(run.err()).contains("closed pipe");
+        assertThat(folder.resolve("ran")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "yes | head -1 && JOB",
+                "yes ERROR | grep -q ERROR || JOB",
+                "if yes ERROR | grep -q ERROR; then JOB; fi",
+                "(yes ERROR | grep -q ERROR || JOB); JOB"
+            })
+    void aLineThatIsStoppedRunsItsOwnTrapOnce(String line) {
+        Path cleanups = folder.resolve("cleanups");
+
+        Run run = run("trap 'echo done >>" + cleanups + "' EXIT; " + line);
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(141);
+        assertThat(cleanups).hasContent("done");
         assertThat(folder.resolve("ran")).doesNotExist();
     }
 

@@ -20,7 +20,8 @@ final class ClosedPipeGuard {
      * on the failure, so the line can then continue. The trap on CHLD shows that a later command has a new result. These two traps
      * define a function, because any other command would trigger the trap on DEBUG. The last argument preserves {@code $_}.
      *
-     * <p>A pipe that is directly followed by {@code || true} has the same effect as under cron.
+     * <p>A pipe that is directly followed by {@code || true} has the same effect as under cron. The guard runs the line's own trap
+     * on EXIT itself, because Bash may already be starting that trap.
      */
     private static final String TRAPS = """
             rollcall_may_branch() { return 0; }
@@ -30,8 +31,13 @@ final class ClosedPipeGuard {
               for status in "${@:1:$#-1}"; do [ "$status" = 0 ] || failure=$status; done
               [ "$failure" = 141 ] || { rollcall_may_branch() { return 0; }; return 0; }
               rollcall_may_branch || return 0
-              case $BASH_COMMAND in true | :) [[ $BASH_EXECUTION_STRING =~ "$before"\\ *(&&|;\\ *then) ]] || return 0 ;; esac
-              trap - DEBUG EXIT
+              case $BASH_COMMAND in true | :)
+                [[ $BASH_EXECUTION_STRING =~ \\|\\|[[:space:]]*"$BASH_COMMAND" && ! $BASH_EXECUTION_STRING =~ "$before"\\ *(&&|;\\ *then) ]] && return 0
+              esac
+              trap - DEBUG
+              [ "$BASHPID" = $$ ] && eval "set -- $(trap -p EXIT)" || set --
+              trap - EXIT
+              (exit 141) || eval "${3-}"
               [ "$BASHPID" = $$ ] || kill -s PIPE $$
               exit 141
             }
