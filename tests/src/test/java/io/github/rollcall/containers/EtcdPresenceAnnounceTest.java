@@ -9,6 +9,7 @@ import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.Lease;
 import io.github.rollcall.harness.ContainerTargetGroup;
+import io.github.rollcall.harness.DockerProxy;
 import io.github.rollcall.harness.EtcdProxy;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.EtcdWatcher;
@@ -191,6 +192,27 @@ class EtcdPresenceAnnounceTest extends EtcdPresenceScene {
         announcing();
 
         assertThat(etcd().all(path + "/")).containsOnlyKeys(key(SINGLE, web));
+    }
+
+    @Test
+    void aRestartWhoseEventsWereLostTakesTheTraffic() {
+        DockerProxy proxy = closed(DockerProxy.before(docker()));
+        container(web, "-p", Ports.next() + ":80", "--label", own, "--label", "rollcall.announce=" + SINGLE);
+        Run run = closed(tool("--instance-id", "i-1", "--interval", "1s")
+                        .env("DOCKER_HOST", proxy.host())
+                        .start())
+                .says("ready");
+        String rival = takeOverFromAnotherHost();
+        delete(key(SINGLE, web));
+        run.says("deleted in a switch");
+
+        proxy.swallowEvents();
+        proxy.allowOnly("/nothing");
+        docker().docker("restart", "-t", "0", web);
+        proxy.allowOnly("");
+        proxy.cut();
+
+        awaitAnnounced(rival, key(SINGLE, web));
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.github.rollcall.containers.publish;
 
 import io.github.rollcall.containers.discovery.Announcement;
 import io.github.rollcall.containers.discovery.Publication;
+import io.github.rollcall.containers.docker.ContainerDetails;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -39,12 +41,24 @@ public final class Claims {
     /** The superseded claims whose load balancer was seen with another member's key. */
     private final Set<Claim> replaced = new HashSet<>();
 
+    /** The time of each inspected container's start, which shows a restart whose events were lost. */
+    private final Map<String, Instant> starts = new HashMap<>();
+
     private long sequence;
 
-    /** Takes over the current containers. Claims of containers that have stopped are forgotten. */
+    /** Takes over the current containers. Claims of containers that have stopped or started again are forgotten. */
     public void update(Collection<Publication> publications) {
         Set<String> running = new HashSet<>();
         publications.forEach(publication -> running.add(publication.id()));
+        starts.keySet().retainAll(running);
+        for (Publication publication : publications) {
+            publication.container().details().map(ContainerDetails::startedAt).ifPresent(start -> {
+                Instant before = starts.put(publication.id(), start);
+                if (before != null && !before.equals(start)) {
+                    running.remove(publication.id());
+                }
+            });
+        }
         announced.keySet().removeIf(claim -> !running.contains(claim.containerId()));
         List.of(superseded, written, replaced)
                 .forEach(claims -> claims.removeIf(claim -> !running.contains(claim.containerId())));

@@ -132,6 +132,7 @@ public final class ContainerWatcher {
                 // A start may have been missed since.
                 stopping.clear();
                 died.clear();
+                inspector.missedEvents();
             }
             closeStream();
         }
@@ -167,6 +168,7 @@ public final class ContainerWatcher {
                 stopping.remove(event.id());
                 died.remove(event.id());
                 unconfirmed.remove(event.id());
+                inspector.started(event.id());
             } else if (event.action().equals("die")) {
                 seen.remove(event.id());
                 died.put(event.id(), shutdown.nanoTime());

@@ -6,6 +6,7 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +30,9 @@ final class Inspector {
     private final Function<String, Optional<ContainerDetails>> inspect;
     private final LongSupplier nanoTime;
     private final Map<String, ContainerDetails> cache = new HashMap<>();
+    /** The containers that may have been started again since they were inspected. */
+    private final Set<String> outdated = new HashSet<>();
+
     private final Map<String, Failure> failures = new HashMap<>();
 
     /** Takes a function that inspects a container by id, and returns nothing if the container no longer exists. */
@@ -37,9 +41,22 @@ final class Inspector {
         this.nanoTime = nanoTime;
     }
 
-    /** Returns the details from an earlier request if there was one. A container's configuration never changes. */
+    /** Returns the details from an earlier request if there was one. Only the time of its start can change. */
     public Optional<ContainerDetails> cached(PublishedPorts container) {
-        return Optional.ofNullable(cache.get(container.id())).or(() -> fresh(container));
+        Optional<ContainerDetails> known = Optional.ofNullable(cache.get(container.id()));
+        return known.isPresent() && !outdated.contains(container.id())
+                ? known
+                : fresh(container).or(() -> known);
+    }
+
+    /** The container has been started, so the time of its start is requested again. */
+    void started(String id) {
+        outdated.add(id);
+    }
+
+    /** Any container may have been started. */
+    void missedEvents() {
+        outdated.addAll(cache.keySet());
     }
 
     /** Returns the current details, or nothing if Docker does not return them. */
@@ -53,6 +70,7 @@ final class Inspector {
         try {
             Optional<ContainerDetails> details = inspect.apply(container.id());
             details.ifPresent(found -> cache.put(container.id(), found));
+            outdated.remove(container.id());
             failures.remove(container.id());
             log.recovered();
             return details;
@@ -68,6 +86,7 @@ final class Inspector {
     /** Forgets all containers except those with these ids. */
     public void retainAll(Set<String> ids) {
         cache.keySet().retainAll(ids);
+        outdated.retainAll(ids);
         failures.keySet().retainAll(ids);
     }
 }
