@@ -2,9 +2,11 @@ package io.github.rollcall.containers.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.containers.ComposeProject;
 import io.github.rollcall.harness.DockerServer;
+import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,6 +68,17 @@ class ComposePreviewTest {
 
     private void assertServicePreviewed(String settings) throws IOException {
         assertPreviewed("services: {api: {image: '" + IMAGE + "', " + settings + "}}");
+    }
+
+    @Test
+    @Tag("servers")
+    void theSubpathOfAVolumeIsPreviewed() throws IOException {
+        assumeTrue(Servers.areNewest(), "a subpath needs Docker 26 or later");
+
+        assertPreviewed("""
+                services: {api: {volumes: [{type: volume, source: data, target: /data/, volume: {subpath: v2}}]}}
+                volumes: {data: {}}
+                """);
     }
 
     @Test
