@@ -64,6 +64,23 @@ class CommandLinesTest {
                 "false | cat || JOB",
                 "seq 200000 | grep 1 >/dev/null && JOB",
                 "(sleep 0.1 | cat) & (sleep 0.5; JOB) & wait",
+                "{ yes | head -1; echo a | cat; } >/dev/null && JOB",
+                "{ yes | head -1 >/dev/null; echo end; } | cat && JOB",
+                "f() { yes | head -1; echo b; }; f && JOB",
+                "f() { yes | head -1; echo b; }; f; true && JOB",
+                "f() { first=$(yes | head -1); echo b; }; f; JOB",
+                "(yes | { read a; }; echo b); JOB",
+                "set +o pipefail; yes | head -1 && JOB",
+                "yes | head -1 || true; echo x | head -1 && JOB",
+                "(yes | head -1) || true; JOB",
+                "first=$(yes | head -1) || true; JOB",
+                "first=$(yes | head -1); echo a | cat && JOB",
+                "yes | sh -c 'read a; exit 3' || JOB",
+                "trap 'echo alert' ERR; yes | head -1; true && JOB",
+                "trap 'echo alert' ERR; v=$(false; echo a | cat); [ $v = a ] && JOB",
+                "echo a | cat && [ $LINENO = 1 ] && JOB",
+                "[[ ab =~ (b) ]]; yes | head -1 || true; [ ${BASH_REMATCH[1]} = b ] && JOB",
+                "set -eu; yes | head -1 || true; JOB",
                 "set -eu; echo a | cat; JOB"
             })
     void aLineRuns(String line) {
@@ -88,6 +105,11 @@ class CommandLinesTest {
                 "(yes ERROR | grep -q ERROR) || JOB",
                 "yes ERROR | grep -q ERROR || { true; JOB; }",
                 "yes ERROR | grep -q ERROR || (:; JOB)",
+                "f() { yes ERROR | grep -q ERROR; }; f || JOB",
+                "{ echo a; yes ERROR | grep -q ERROR; } || JOB",
+                "(yes ERROR | grep -q ERROR) && JOB || true",
+                "until yes ERROR | grep -q ERROR; do JOB; break; done",
+                "yes ERROR | grep -q ERROR; yes ERROR | grep -q ERROR || JOB",
                 "yes | head -1; yes ERROR | grep -q ERROR || JOB"
             })
     void aClosedPipeNeverChoosesABranch(String line) {
@@ -114,6 +136,16 @@ class CommandLinesTest {
         assertThat(run.exit()).as("%s", run).isEqualTo(141);
         assertThat(cleanups).hasContent("done");
         assertThat(folder.resolve("ran")).doesNotExist();
+    }
+
+    @Test
+    void aTraceShowsOnlyTheLine() {
+        Path trace = folder.resolve("trace");
+
+        assertThat(run("exec 2>" + trace + "; set -x; echo a | cat && echo b").exit())
+                .isZero();
+
+        assertThat(trace).content().contains("+ echo b").doesNotContain("rollcall");
     }
 
     @Test

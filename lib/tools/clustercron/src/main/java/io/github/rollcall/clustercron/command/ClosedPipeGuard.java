@@ -1,5 +1,6 @@
 package io.github.rollcall.clustercron.command;
 
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -16,42 +17,64 @@ final class ClosedPipeGuard {
             + " let the pipe's last program read all input, as 'grep WORD >/dev/null' does";
 
     /**
-     * Bash runs the trap on DEBUG before each command, and before the trap on EXIT. It runs the trap on ERR only if no branch depends
-     * on the failure, so the line can then continue. The trap on CHLD shows that a later command has a new result. These two traps
-     * define a function, because any other command would trigger the trap on DEBUG. The last argument preserves {@code $_}.
+     * Bash runs the trap on DEBUG before each command, and before the trap on EXIT. The last argument of the check preserves
+     * {@code $_}. After a closed pipe, the line continues in these cases:
      *
-     * <p>A pipe that is directly followed by {@code || true} has the same effect as under cron. The guard runs the line's own trap
-     * on EXIT itself, because Bash may already be starting that trap.
+     * <ul>
+     *   <li>Bash has run the trap on ERR, so no branch depends on the failure. The trap on CHLD shows that a later command has a new
+     *       result. These two traps define a function, because any other command would trigger the trap on DEBUG.
+     *   <li>In Bash's own listing of the line, a plain semicolon or {@code || true} follows the pipe. Bash runs no trap on ERR in a
+     *       group that is tested, and the line may have replaced that trap. Its own trap must not be inherited by subshells.
+     *   <li>The pipe is inside a subshell or a function, which {@code || true} follows.
+     * </ul>
+     *
+     * <p>The guard runs the line's own trap on EXIT itself, because Bash may already be starting that trap.
      */
     private static final String TRAPS = """
-            rollcall_may_branch() { return 0; }
+            rollcall_may_branch() { return 0; };
+            rollcall_is_untested() {
+              local pipe="$1 | $2" rest;
+              [[ $rollcall_line = *"$pipe"* ]] || pipe="| $2";
+              rest=${rollcall_line//"$pipe;"$'\\n'}; rest=${rest//"$pipe || true"}; rest=${rest//"$pipe || :"};
+              [[ $rest != "$rollcall_line" && $rest != *"$pipe"* ]];
+            };
             rollcall_check() {
-              local status failure=0 before=${rollcall_command-}
-              rollcall_command=$BASH_COMMAND
-              for status in "${@:1:$#-1}"; do [ "$status" = 0 ] || failure=$status; done
-              [ "$failure" = 141 ] || { rollcall_may_branch() { return 0; }; return 0; }
-              rollcall_may_branch || return 0
-              case $BASH_COMMAND in true | :)
-                [[ $BASH_EXECUTION_STRING =~ \\|\\|[[:space:]]*"$BASH_COMMAND" && ! $BASH_EXECUTION_STRING =~ "$before"\\ *(&&|;\\ *then) ]] && return 0
-              esac
-              trap - DEBUG
-              [ "$BASHPID" = $$ ] && eval "set -- $(trap -p EXIT)" || set --
-              trap - EXIT
-              (exit 141) || eval "${3-}"
-              [ "$BASHPID" = $$ ] || kill -s PIPE $$
-              exit 141
-            }
-            set -ET
-            trap 'rollcall_may_branch() { return 0; }' CHLD
-            trap 'rollcall_may_branch() { return 1; }' ERR
-            trap : EXIT
-            trap 'rollcall_check "${PIPESTATUS[@]}" "$_"' DEBUG
+              local -; set +a;
+              local status failure=0 first=${rollcall_earlier-} last=${rollcall_command-};
+              [ "$BASH_COMMAND" = "$last" ] || { rollcall_earlier=$last; rollcall_command=$BASH_COMMAND; };
+              for status in "${@:1:$#-1}"; do [ "$status" = 0 ] || failure=$status; done;
+              [[ $failure = 141 && -o pipefail && ( $# = 2 || $status = 0 ) ]] || { rollcall_may_branch() { return 0; }; return 0; };
+              rollcall_may_branch || return 0;
+              if [ $# = 2 ];
+              then [[ ( $BASH_COMMAND = true || $BASH_COMMAND = : ) && $rollcall_line = *"|| $BASH_COMMAND"* && $rollcall_line != *") &&"* ]];
+              else rollcall_is_untested "$first" "$last";
+              fi && { rollcall_may_branch() { return 1; }; return 0; };
+              return 1;
+            };
+            rollcall_exit() {
+              trap - DEBUG;
+              [ "$BASHPID" = $$ ] && eval "set -- $(trap -p EXIT)" || set --;
+              trap - EXIT;
+              (exit 141) || eval "${3-}";
+              [ "$BASHPID" = $$ ] || kill -s PIPE $$;
+              exit 141;
+            };
+            set -T;
+            [[ $rollcall_line = *trap*ERR* ]] || set -E;
+            trap 'rollcall_may_branch() { return 0; }' CHLD;
+            trap 'rollcall_may_branch() { return 1; }' ERR;
+            trap : EXIT;
+            trap '{ rollcall_check "${PIPESTATUS[@]}" "$_"; } 2>/dev/null || rollcall_exit' DEBUG;
             """;
 
     private ClosedPipeGuard() {}
 
-    /** Returns a script for Bash that runs the line with this guard. */
+    /** Returns a script for Bash that runs the line with this guard. The line keeps its line number. */
     static String around(String line) {
-        return TRAPS + line;
+        String function = "rollcall_listed() { " + line + "\n}";
+        String quoted =
+                "$'" + function.replace("\\", "\\\\").replace("'", "\\'").replace("\n", "\\n") + "'";
+        return "rollcall_line=$(eval " + quoted + " 2>/dev/null; declare -f rollcall_listed); "
+                + TRAPS.lines().map(String::strip).collect(Collectors.joining(" ")) + " " + line;
     }
 }
