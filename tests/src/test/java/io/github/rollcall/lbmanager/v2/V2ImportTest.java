@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.github.rollcall.compatibility.PreviousRelease;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.Lease;
@@ -11,6 +12,7 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -299,6 +301,21 @@ class V2ImportTest {
                 run.says("copied key=" + WEB + "i-5");
                 assertThat(keys()).contains(WEB + "i-1", WEB + "i-2");
             }
+        }
+    }
+
+    @Test
+    void thePreviousReleaseStillOwnsItsCopiesAfterARollback() throws Exception {
+        ToolRunner previous =
+                PreviousRelease.tool("LbManager").args("import-v2", "--endpoints=" + etcd.url(), "--config-path", path);
+        set(WEB + "i-1", WEB + "i-2");
+        assertThat(previous.run().exit()).isZero();
+        assertThat(importV2().run().exit()).isZero();
+        remove(WEB + "i-1");
+
+        try (ToolRunner.Run rolledBack = previous.args("--follow").start()) {
+            rolledBack.says("following");
+            assertThat(keys()).containsExactly(WEB + "i-2");
         }
     }
 

@@ -83,18 +83,26 @@ public final class V2Plan {
 
         /** Returns true if the key has left a directory that still exists. A deletion always raises the store's index. */
         boolean wasDeletedAlone() {
+            return hasSameDirectory() && surroundings.index() > recorded().index();
+        }
+
+        /** Without a recorded directory, the key's own directory must be as old as the record. */
+        private boolean hasSameDirectory() {
             V2Record recorded = recorded();
             List<V2Directory> directories = surroundings.directories();
-            boolean isSameDirectory = recorded.directory().isEmpty()
+            return recorded.directory().isEmpty()
                     ? directories.size() == name.split("/", -1).length
                             && directories.getLast().index() <= recorded.index()
                     : directories.stream().anyMatch(directory -> directory.id().equals(recorded.directory()));
-            return isSameDirectory && surroundings.index() > recorded.index();
         }
 
-        /** Returns true if the record names another directory than the v2 key has. */
+        /** Returns true if the v2 key is in another directory than the record knows. A directory with a TTL must be recorded. */
         boolean hasMoved() {
-            return v2.filter(key -> !key.directory().id().equals(recorded().directory()))
+            return v2.filter(key -> recorded().directory().isEmpty()
+                            ? !hasSameDirectory()
+                                    || key.directory().depth()
+                                            < surroundings.directories().size() - 1
+                            : !key.directory().id().equals(recorded().directory()))
                     .isPresent();
         }
 
