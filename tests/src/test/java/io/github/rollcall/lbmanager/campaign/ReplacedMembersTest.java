@@ -8,6 +8,7 @@ import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.ChangeRules.Policy;
+import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.loadbalancer.Member;
 import java.time.Duration;
 import java.util.List;
@@ -288,6 +289,22 @@ class ReplacedMembersTest {
         assertThat(serving()).isOne();
         time.sleep(WHILE);
         assertThat(members()).containsExactly("i-a");
+    }
+
+    @Test
+    void aNewMemberIsRegisteredAndRecordedAlthoughEtcdDoesNotConfirmTheRecord() {
+        serve("i-a");
+        api.failHealthChecks("i-b");
+        daemon.loseRecordResponses(Duration.ofMinutes(1));
+
+        put("i-b");
+
+        assertThat(members()).containsExactly("i-a", "i-b");
+        etcd.managed.replaceAll((_, _) -> ManagedRecord.EMPTY);
+        time.sleep(WHILE);
+        restart();
+        deleteOneByOne("i-a");
+        assertThat(members()).containsExactly("i-a", "i-b");
     }
 
     @Test

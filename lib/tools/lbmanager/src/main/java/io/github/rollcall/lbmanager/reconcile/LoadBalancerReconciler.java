@@ -108,6 +108,10 @@ public final class LoadBalancerReconciler {
                 applier.save(record);
                 yield perform(then, situation.with(record), state, applier);
             }
+            case Step.Note(ManagedRecord record, Step then) -> {
+                applier.note(record);
+                yield perform(then, situation.with(record), state, applier);
+            }
             case Step.Action action -> applier.apply(action);
         };
     }

@@ -62,6 +62,8 @@ public final class LoadBalancerState {
     /** The members have been read while some were new, and their health has not been requested since. */
     private boolean isHealthDue;
 
+    private boolean hasUnwrittenRecord;
+
     /** When the deregistration of each member was sent. Entries are removed once AWS must show them. */
     private final Map<Member, Instant> deregistrations = new HashMap<>();
 
@@ -106,7 +108,7 @@ public final class LoadBalancerState {
 
     /** Returns true unless the last reconciliation left nothing to do and AWS has shown no difference since. */
     public synchronized boolean needsReconciliation() {
-        return progress != Progress.IN_SYNC || isHealthDue;
+        return progress != Progress.IN_SYNC || isHealthDue || hasUnwrittenRecord;
     }
 
     /** Returns true if the keys or the observation have changed since the last step began. */
@@ -193,6 +195,7 @@ public final class LoadBalancerState {
      */
     synchronized void takenOver(Optional<ManagedRecord> record) {
         ownership = record.map(Ownership::of).orElse(Ownership.NONE);
+        hasUnwrittenRecord = false;
         refusals = Refusals.NONE;
         switchOver = Optional.empty();
         roomWait = new RoomWait.None();
@@ -214,6 +217,17 @@ public final class LoadBalancerState {
     /** etcd now has this record of the load balancer. */
     synchronized void recorded(ManagedRecord record) {
         ownership = ownership.recorded(record);
+        hasUnwrittenRecord = false;
+    }
+
+    /** etcd may lack the new members of this record. */
+    synchronized void recordedOnlyHere(ManagedRecord record) {
+        ownership = ownership.recorded(record);
+        hasUnwrittenRecord = true;
+    }
+
+    synchronized boolean hasUnwrittenRecord() {
+        return hasUnwrittenRecord;
     }
 
     /** A step begins. This must precede reading the keys and the snapshot for that step. */

@@ -70,7 +70,7 @@ public final class Planner {
         }
         // Planning again would repeat the read of the health.
         boolean hasRead = !(situation.health() instanceof Health.Unread);
-        return new Step.Save(current, hasRead ? changeMembers(situation.with(current)) : new Step.Replan());
+        return write(situation, current, hasRead ? changeMembers(situation.with(current)) : new Step.Replan());
     }
 
     private ManagedRecord currentRecord(Situation situation) {
@@ -134,7 +134,13 @@ public final class Planner {
         if (removals.waitsForNewMembers(situation)) {
             record = record.withNewMembers(record.newMembers().with(added, situation.now()));
         }
-        return record.equals(situation.record()) ? change : new Step.Save(record, change);
+        return record.equals(situation.record()) ? change : write(situation, record, change);
+    }
+
+    private static Step write(Situation situation, ManagedRecord record, Step then) {
+        boolean isOnlyNote = !situation.state().isRecordInDoubt()
+                && record.withNewMembers(situation.record().newMembers()).equals(situation.record());
+        return isOnlyNote ? new Step.Note(record, then) : new Step.Save(record, then);
     }
 
     /** Adds first if everything fits. Otherwise it removes in the same change whatever the guards allow. */

@@ -30,6 +30,12 @@ sealed interface Step {
     /** Writes the load balancer's record, and then performs another step. */
     record Save(ManagedRecord record, Step then) implements Step {}
 
+    /**
+     * Writes a record in which only the new members have changed, and then performs another step. A failure does not prevent that
+     * step, because members must also be registered while etcd is unreachable.
+     */
+    record Note(ManagedRecord record, Step then) implements Step {}
+
     /** A step that {@link StepApplier} applies. */
     sealed interface Action extends Step {}
 

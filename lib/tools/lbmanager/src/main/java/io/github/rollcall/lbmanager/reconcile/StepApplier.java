@@ -110,6 +110,17 @@ final class StepApplier {
         }
     }
 
+    /** If the write fails, this replica still uses the record, and writes it again when the load balancer settles. */
+    void note(ManagedRecord record) {
+        try {
+            context.store().save(id, record);
+            state.recorded(record);
+        } catch (RollcallException e) {
+            state.log().debug("cannot record the new members in etcd: " + e.getMessage());
+            state.recordedOnlyHere(record);
+        }
+    }
+
     private StepResult release(String reason) {
         state.recordChangeStarted(state.snapshot().record());
         context.store().removeManaged(id);
@@ -206,6 +217,9 @@ final class StepApplier {
 
     private StepResult settle(ChangePlan plan, Ending ending) {
         state.planned(plan);
+        if (state.hasUnwrittenRecord() && situation.hasKeys()) {
+            note(state.snapshot().record());
+        }
         // The load balancer must not count as synchronized while it awaits a read.
         Duration untilReliable = ending instanceof Ending.AwaitReliableRead ? state.awaitReliableRead() : Duration.ZERO;
         state.settled(desired);
