@@ -55,6 +55,9 @@ class FullClassicLoadBalancerTest extends LbManagerFixture {
 
     @Test
     void withARaisedQuotaTheNewMemberJoinsFirst() {
+        aws.route("DescribeInstanceHealth", account.url());
+        elb.healthyAfter(Duration.ZERO);
+
         InProcess.Run run = replaceOneOfAThousand();
 
         assertThat(run.err()).containsSubsequence(" registered=i-000003e8", "deregistered=i-00000000");

@@ -159,10 +159,12 @@ class LbManagerStatusTest extends LbManagerScene {
         put("multiple", id);
         serving("--resync", "1s", "--http", "127.0.0.1:" + port);
         awaitMembers(id);
+        // One read shows that the new member is in service.
+        await().until(() -> aws.calls("DescribeInstanceHealth") == 1);
         int before = aws.calls("DescribeLoadBalancers");
         await().until(() -> aws.calls("DescribeLoadBalancers") > before + 2);
         assertThat(get(port, "/metrics").body()).contains("rollcall_leader 1");
-        assertThat(aws.calls("DescribeInstanceHealth")).isZero();
+        assertThat(aws.calls("DescribeInstanceHealth")).isOne();
 
         await().untilAsserted(
                         () -> assertThat(get(port, "/status.json").body()).contains("\"health\": \"in service\""));

@@ -226,9 +226,12 @@ class LbManagerTest extends LbManagerScene {
         put("multiple", instance());
         manager("--resync", "1s");
         await().until(() -> registrations() == 1);
+        await("the member to be recorded as seen in service")
+                .until(() -> etcd.all("/rollcall/").values().stream().anyMatch(value -> value.contains("\"new\":{}")));
         long revision = etcd.revision();
+        int reads = aws.calls("DescribeLoadBalancers");
 
-        await().until(() -> aws.calls("DescribeLoadBalancers") > 3);
+        await().until(() -> aws.calls("DescribeLoadBalancers") > reads + 3);
 
         awaitCalls(1, () -> registrations() + deregistrations());
         assertThat(etcd.revision()).isEqualTo(revision);

@@ -98,7 +98,7 @@ class LibraryPageTest {
         assertThat(Pattern.compile("//DEPS [^:]+:([^:\\s]+)")
                         .matcher(Files.readString(EXAMPLES.resolve("tg-watch.java")))
                         .results())
-                .hasSize(5)
+                .hasSize(4)
                 .allSatisfy(dependency -> assertThat(folder.resolve("pom.xml"))
                         .content()
                         .contains("<artifactId>" + dependency.group(1) + "<"));
