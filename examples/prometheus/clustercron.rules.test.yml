@@ -58,7 +58,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, cron_job: report}
             exp_annotations:
-              summary: "report has not succeeded within its --expect-every"
+              summary: "report has not succeeded within its expected interval"
               runbook: "A run may hang, or no node starts the job. Follow docs/clustercron-runbook.md#responding-to-an-alert"
   - interval: 1m
     input_series:

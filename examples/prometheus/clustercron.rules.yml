@@ -29,7 +29,7 @@ groups:
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.cron_job }} has not succeeded within its --expect-every"
+          summary: "{{ $labels.cron_job }} has not succeeded within its expected interval"
           runbook: "A run may hang, or no node starts the job. Follow docs/clustercron-runbook.md#responding-to-an-alert"
       - alert: RollcallCronReportStale
         # The second part finds a job whose reports are all old, while another node reports the jobs of another store.
