@@ -2,13 +2,17 @@ package io.github.rollcall.clustercron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.Lease;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +62,39 @@ class MixedFleetTest extends StoreScene {
 
         assertThat(current(store).args("history", "report").run().out()).hasLineCount(4);
         assertThat(current(store).args("jobs").run().out()).containsPattern("exit 1 .* paused .* by \\S+ at 2");
+    }
+
+    /** Up to format version 7, the status of a job without {@code --job} expired. */
+    @ParameterizedTest
+    @EnumSource
+    void aRunKeepsTheHistoryOfAJobWhoseStatusWouldExpire(Store store) {
+        ToolRunner report = job(current(store), group.master(), "--job report", "true");
+        assertThat(report.run().exit()).isZero();
+
+        if (store == Store.S3) {
+            String key = "cron/jobs/report/status";
+            Supplier<String> status = () -> S3StoreTest.S3
+                    .getObjectAsBytes(request -> request.bucket(bucket).key(key))
+                    .asUtf8String();
+            String expiring =
+                    "{\"expires\":\"2200-01-01T00:00:00Z\"," + status.get().substring(1);
+            S3StoreTest.S3.putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString(expiring));
+            assertThat(report.run().exit()).isZero();
+            assertThat(status.get()).doesNotContain("expires");
+        } else {
+            try (EtcdConnection connection = etcd.connect()) {
+                String key = "/clustercron/.jobs/report/status";
+                long lease = Lease.grant(connection, Duration.ofHours(1)).id();
+                connection
+                        .transaction()
+                        .put(key, connection.get(key).orElseThrow().value(), lease)
+                        .commit();
+                assertThat(report.run().exit()).isZero();
+                assertThat(connection.get(key).orElseThrow().lease()).isZero();
+            }
+        }
+
+        assertThat(current(store).args("history", "report").run().out()).hasLineCount(3);
     }
 
     /** The slot began in 1970 and ends in 30 minutes, and a run took it a whole slot ago. One of the two zones is always on DST. */

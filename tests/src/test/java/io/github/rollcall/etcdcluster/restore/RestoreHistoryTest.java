@@ -227,7 +227,9 @@ class RestoreHistoryTest {
 
         assertThat(lab.tool(first, keepTwo).run().err()).contains("recording a new retention policy");
         assertThat(lab.keys()).hasSize(2);
-        assertThat(lab.tool(first, "--backup").run().err()).contains("stored").doesNotContain("deleted");
+        Run later = lab.tool(first, "--backup").run();
+        assertThat(later.exit()).as("%s", later).isZero();
+        assertThat(later.err()).contains("stored").doesNotContain("deleted");
         assertThat(lab.keys()).hasSize(3);
     }
 
