@@ -16,7 +16,7 @@ sealed interface Step {
 
     /** Why the health is read. */
     enum Purpose {
-        /** The record names new members, which may be in service by now. */
+        /** The record names new members, whose health may have changed. */
         NEW_MEMBERS,
         /** Old members may have to wait for their successors. */
         SUCCESSORS,
