@@ -27,7 +27,9 @@ import java.util.function.IntConsumer;
  * needs while it waits. A wait on the test's own thread runs the simulation.
  */
 public final class Simulation implements AutoCloseable {
-    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+    /** The time of day at which every simulation starts. */
+    public static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+
     private static final long STACK_BYTES = 256 * 1024;
 
     private record Event(long due, long order, Runnable action) {}

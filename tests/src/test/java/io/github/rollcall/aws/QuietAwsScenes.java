@@ -257,7 +257,7 @@ final class QuietAwsScenes {
                 () -> AwsErrors.translate(() -> clients.client(ElasticLoadBalancingClient.builder())
                         .describeLoadBalancers(request -> request.marker(text)));
             case EC2_QUERY ->
-                () -> new Ec2Query(clients, "us-east-1").call("DescribeInstances", Map.of("NextToken", text));
+                () -> Ec2Query.of(clients, "us-east-1").call("DescribeInstances", Map.of("NextToken", text));
             case S3_WRITE -> () -> bucket.write("object", text);
             case S3_READ ->
                 () -> assertThat(bucket.read("object").orElseThrow().text()).isEqualTo(PADDING);

@@ -1,12 +1,18 @@
 package io.github.rollcall.harness.aws;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.Ec2Calls;
+import io.github.rollcall.aws.internal.SingleAttempt;
+import io.github.rollcall.aws.internal.XmlNode;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -39,10 +45,26 @@ record DirectClients(StrictAws aws, String caller, int retries, Consumer<Duratio
                 String builder = api.client.getPackageName() + ".Default" + api.client.getSimpleName() + "Builder";
                 cache.put(builder + " " + StrictAws.REGION, client(api));
             }
+            cache.put("ec2 " + StrictAws.REGION, new DirectEc2(this));
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("the cache of AwsClients has changed", e);
         }
         return clients;
+    }
+
+    private record DirectEc2(DirectClients clients) implements Ec2Calls {
+        @Override
+        public XmlNode call(String operation, Map<String, String> parameters) {
+            SdkResponse response = AwsErrors.translate(() -> clients.send(
+                    clients.aws.ec2(), new Ec2Wire(parameters).request(operation), SingleAttempt.isActive()));
+            return XmlNode.parse(HttpFront.ec2Response(operation, response).getBytes(StandardCharsets.UTF_8))
+                    .orElseThrow();
+        }
+
+        @Override
+        public Instant now() {
+            return clients.aws.timeOfDay();
+        }
     }
 
     Object client(Api api) {
@@ -62,6 +84,10 @@ record DirectClients(StrictAws aws, String caller, int retries, Consumer<Duratio
         boolean isSingle = request.overrideConfiguration()
                 .filter(override -> !override.plugins().isEmpty())
                 .isPresent();
+        return send(api, request, isSingle);
+    }
+
+    private SdkResponse send(Api api, SdkRequest request, boolean isSingle) {
         for (int retry = 0; ; retry++) {
             try {
                 return aws.handle(api, caller, request);

@@ -6,13 +6,17 @@ import io.github.rollcall.harness.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.xml.stream.XMLStreamException;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkField;
@@ -103,10 +107,18 @@ final class HttpFront implements AutoCloseable {
         }
         Element form = new Element().addForm(new String(body, StandardCharsets.UTF_8));
         String operation = form.text("Action");
+        if (form.text("Version").equals("2016-11-15")) {
+            Map<String, String> parameters = Stream.of(new String(body, StandardCharsets.UTF_8).split("&"))
+                    .map(pair -> pair.split("=", 2))
+                    .collect(Collectors.toMap(
+                            pair -> pair[0], pair -> URLDecoder.decode(pair[1], StandardCharsets.UTF_8)));
+            return ec2Response(operation, aws.handle(aws.ec2(), caller, new Ec2Wire(parameters).request(operation)));
+        }
         Api api = switch (form.text("Version")) {
             case "2012-06-01" -> aws.classic;
             case "2015-12-01" -> aws.targetGroups;
             case "2011-01-01" -> aws.scaling;
+            case "2011-06-15" -> aws.sts();
             default -> throw Api.error("InvalidAction", "The stand-in does not implement " + operation);
         };
         String result = element(operation + "Result", call(api, caller, operation, form));
@@ -123,9 +135,16 @@ final class HttpFront implements AutoCloseable {
         return xml.toString();
     }
 
+    /** Returns a response as EC2 sends it. */
+    static String ec2Response(String operation, SdkPojo response) {
+        StringBuilder xml = new StringBuilder();
+        writeFields(xml, response);
+        return element(operation + "Response", xml.toString());
+    }
+
     private static void writeFields(StringBuilder xml, SdkPojo pojo) {
         for (SdkField<?> field : pojo.sdkFields()) {
-            write(xml, field.locationName(), field, field.getValueOrDefault(pojo));
+            write(xml, field.unmarshallLocationName(), field, field.getValueOrDefault(pojo));
         }
     }
 

@@ -6,6 +6,7 @@ import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.tool.Shutdown;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +22,7 @@ import software.amazon.awssdk.core.SdkRequest;
 import software.amazon.awssdk.core.SdkResponse;
 
 /**
- * One AWS account in one region, with load balancers, target groups, Auto Scaling and Route 53. Unlike moto, it has
+ * One AWS account in one region, with load balancers, target groups, Auto Scaling, Route 53 and the tags of instances. Unlike moto, it has
  * request limits, reads that lag, and states that take time. {@code AwsContractTest} lists its assumptions.
  *
  * <p>Code reaches it in-process through {@link #clients}, or over HTTP through {@link #url}. It has no thread of its
@@ -71,6 +72,13 @@ public final class StrictAws implements AutoCloseable {
     final TargetGroupsApi targetGroups = new TargetGroupsApi(this);
     final AutoScalingApi scaling = new AutoScalingApi(this);
     final Route53Api route53 = new Route53Api(this);
+    private final StsApi sts = new StsApi(this);
+
+    /** EC2 is created at its first use, because the SDK's classes for it are large. */
+    private Ec2Api ec2;
+
+    /** The caller of the request that is being processed. */
+    String caller = "";
 
     private final LongSupplier nanoTime;
     private final long start;
@@ -88,6 +96,7 @@ public final class StrictAws implements AutoCloseable {
     private Duration shortestLag = Duration.ZERO;
     private Duration longestLag = Duration.ZERO;
     private boolean hasLimits = true;
+    private boolean isInRealTime;
     private volatile String account = "123456789012";
     private HttpFront front;
 
@@ -110,7 +119,9 @@ public final class StrictAws implements AutoCloseable {
 
     /** Returns an account on the real clock. */
     public static StrictAws inRealTime() {
-        return new StrictAws(System::nanoTime, Shutdown.byCode()::sleep, new Random(1));
+        StrictAws aws = new StrictAws(System::nanoTime, Shutdown.byCode()::sleep, new Random(1));
+        aws.isInRealTime = true;
+        return aws;
     }
 
     /** Returns the classic load balancer of this name, and creates it if necessary. */
@@ -139,6 +150,31 @@ public final class StrictAws implements AutoCloseable {
         return scaling.groups.computeIfAbsent(name, key -> new ScalingGroup(this, name));
     }
 
+    /** Returns the instance with this ID in EC2, and creates it if necessary. */
+    public synchronized StandInInstance instance(String id) {
+        return ec2().instance(id);
+    }
+
+    synchronized Ec2Api ec2() {
+        if (ec2 == null) {
+            ec2 = new Ec2Api(this);
+        }
+        return ec2;
+    }
+
+    StsApi sts() {
+        return sts;
+    }
+
+    String account() {
+        return account;
+    }
+
+    /** Returns the time of day at AWS. It is the true time in real time, and that of a {@link Simulation} otherwise. */
+    Instant timeOfDay() {
+        return isInRealTime ? Instant.now() : Simulation.START.plusNanos(nanoTime.getAsLong());
+    }
+
     /** Returns the hosted zone with this ID, and creates it if necessary. */
     public synchronized HostedZone zone(String id) {
         return route53.zones.computeIfAbsent(id, key -> new HostedZone(this));
@@ -150,7 +186,7 @@ public final class StrictAws implements AutoCloseable {
         return this;
     }
 
-    /** Makes reads of load balancers and Auto Scaling show the state of this long ago. */
+    /** Makes reads of load balancers, Auto Scaling and tags show the state of this long ago. */
     public StrictAws lag(Duration time) {
         return lag(time, time);
     }
@@ -319,6 +355,7 @@ public final class StrictAws implements AutoCloseable {
     private synchronized SdkResponse process(Api api, String caller, SdkRequest request) {
         String operation = Api.operation(request.getClass());
         String error = "";
+        this.caller = caller;
         scaling.runDueHealthChecks();
         try {
             Fault fault = nextFault(operation, request);
@@ -368,7 +405,7 @@ public final class StrictAws implements AutoCloseable {
     }
 
     List<Api> apis() {
-        return List.of(classic, targetGroups, scaling, route53);
+        return List.of(classic, targetGroups, scaling, route53, sts);
     }
 
     long now() {

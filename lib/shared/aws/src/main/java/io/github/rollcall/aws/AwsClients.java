@@ -1,6 +1,7 @@
 package io.github.rollcall.aws;
 
 import io.github.rollcall.aws.internal.BuilderSettings;
+import io.github.rollcall.aws.internal.Ec2Calls;
 import io.github.rollcall.aws.internal.credentials.AwsConfiguration;
 import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
 import io.github.rollcall.aws.internal.credentials.AwsFiles;
@@ -209,6 +210,10 @@ public final class AwsClients {
         List<ExecutionInterceptor> interceptors = new ArrayList<>(List.of(new AnswerCheck(), observer()));
         interceptors.addAll(List.of(guards));
         return factory.create(builder, region, credentialsFor(builder, region, factory), interceptors);
+    }
+
+    Ec2Calls ec2(String region) {
+        return (Ec2Calls) made.computeIfAbsent("ec2 " + region, _ -> new Ec2Query(this, region));
     }
 
     CallObserver observer() {

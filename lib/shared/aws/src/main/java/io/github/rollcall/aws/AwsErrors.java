@@ -160,7 +160,7 @@ public final class AwsErrors {
 
     /** Whether it was AWS saying that a policy does not allow this call, which other calls need not suffer from. */
     public static boolean isDenied(RollcallException failure) {
-        return code(failure).startsWith("AccessDenied");
+        return code(failure).startsWith("AccessDenied") || code(failure).equals("UnauthorizedOperation");
     }
 
     /** Whether AWS refuses the credentials themselves, for which the next call looks for others. @param thrown as {@link #code} */

@@ -1,5 +1,6 @@
 package io.github.rollcall.aws;
 
+import io.github.rollcall.aws.internal.Ec2Calls;
 import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.aws.internal.XmlNode;
 import io.github.rollcall.tool.RollcallException;
@@ -36,7 +37,7 @@ import software.amazon.awssdk.utils.DateUtils;
  * like a call of an SDK client. This class is not part of the library's interface. Thread-safe.
  */
 @NullMarked
-public final class Ec2Query {
+public final class Ec2Query implements Ec2Calls {
     /** This is enough for a page of 1,000 instances. */
     private static final int SIZE_LIMIT = 16 * 1024 * 1024;
 
@@ -49,8 +50,23 @@ public final class Ec2Query {
     private final AwsClients aws;
     private final String region;
 
-    /** Creates an instance without making a call. */
-    public Ec2Query(AwsClients aws, String region) {
+    /** The time in a response, with the value of {@link System#nanoTime} at its arrival. */
+    private record AwsTime(Instant date, long nanoTime) {}
+
+    private volatile AwsTime lastTime = new AwsTime(Instant.now(), System.nanoTime());
+
+    /** Returns the calls of these clients to a region, without making one. */
+    public static Ec2Calls of(AwsClients aws, String region) {
+        return aws.ec2(region);
+    }
+
+    @Override
+    public Instant now() {
+        AwsTime last = lastTime;
+        return last.date().plusNanos(System.nanoTime() - last.nanoTime());
+    }
+
+    Ec2Query(AwsClients aws, String region) {
         this.aws = aws;
         this.region = region;
     }
@@ -62,6 +78,7 @@ public final class Ec2Query {
      * @param parameters the parameters of the query protocol, such as {@code Filter.1.Name}, without URL encoding
      * @throws RollcallException as {@link AwsErrors#translate} does
      */
+    @Override
     public XmlNode call(String operation, Map<String, String> parameters) {
         return Retry.withDelays(Ec2Query::delay)
                 .atMost(SingleAttempt.isActive() ? 1 : aws.retries() + 1)
@@ -144,6 +161,7 @@ public final class Ec2Query {
                 .via(aws.proxies()::open);
         signed.forEachHeader((name, values) -> call.header(name, String.join(",", values)));
         HttpReply reply = call.send();
+        lastTime = new AwsTime(Instant.now().plus(clockOffset(reply)), System.nanoTime());
         aws.observer().responded(request.operation(), reply.status());
         return reply;
     }

@@ -38,6 +38,7 @@ public final class TargetGroupClient implements LoadBalancer {
     private final Integer port;
     private final Integer ownPort;
     private final String protocol;
+    private final Optional<String> vpc;
     /** Holds the zone that AWS last listed for each address and port. An empty string stands for no zone. */
     private final Map<Member, String> zones = new ConcurrentHashMap<>();
 
@@ -49,6 +50,7 @@ public final class TargetGroupClient implements LoadBalancer {
         this.port = port;
         ownPort = group.port();
         protocol = group.protocolAsString();
+        vpc = Optional.ofNullable(group.vpcId());
     }
 
     /** How an operator names a target group, {@code NAME|ARN[:PORT]}. @param port of the members, or null for the group's own */
@@ -148,6 +150,11 @@ public final class TargetGroupClient implements LoadBalancer {
     /** Returns the ARN of the target group. */
     public String arn() {
         return arn;
+    }
+
+    /** Returns the VPC in which the group's addresses are valid, if the group was described. It makes no request. */
+    public Optional<String> vpc() {
+        return vpc;
     }
 
     /** Returns the port that was given with the group's name, or else the group's own port. */

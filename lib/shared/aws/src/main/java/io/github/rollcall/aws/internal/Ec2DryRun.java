@@ -57,7 +57,7 @@ public final class Ec2DryRun {
     public static Finding probe(AwsClients aws, String region, String operation) {
         Permission permission = Permission.of("ec2:" + operation);
         try {
-            var _ = SingleAttempt.of(() -> new Ec2Query(aws, region).call(operation, Map.of("DryRun", "true")));
+            var _ = SingleAttempt.of(() -> Ec2Query.of(aws, region).call(operation, Map.of("DryRun", "true")));
             // An emulator may ignore DryRun and return the result, which shows the permission too.
             return permission.allowed();
         } catch (RollcallException e) {

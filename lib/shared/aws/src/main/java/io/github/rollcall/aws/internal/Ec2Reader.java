@@ -29,7 +29,7 @@ public interface Ec2Reader {
 
     /** Returns a thread-safe reader for a region. */
     static Ec2Reader of(AwsClients aws, String region) {
-        return new QueryEc2Reader(new Ec2Query(aws, region));
+        return new QueryEc2Reader(Ec2Query.of(aws, region));
     }
 
     /**

@@ -113,7 +113,7 @@ public record Permission(String action, String resource) {
     /** S3 denies a HEAD request with status 403 and no error code. */
     private static boolean isDenial(RollcallException e) {
         return AwsErrors.isDenied(e)
-                || AwsErrors.code(e).matches("UnauthorizedOperation|KMS\\.AccessDenied.*")
+                || AwsErrors.code(e).matches("KMS\\.AccessDenied.*")
                 || (e.exit() == ExitCode.REFUSED
                         && AwsErrors.code(e).isEmpty()
                         && e.getCause() instanceof AwsServiceException);

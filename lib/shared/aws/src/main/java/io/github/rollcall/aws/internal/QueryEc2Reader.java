@@ -1,7 +1,6 @@
 package io.github.rollcall.aws.internal;
 
 import io.github.rollcall.aws.AwsErrors;
-import io.github.rollcall.aws.Ec2Query;
 import io.github.rollcall.aws.internal.Ec2Instance.Address;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -17,10 +16,11 @@ import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.services.ec2.model.Filter;
 
 /** Translates between the types of {@link Ec2Reader} and EC2's query protocol. Thread-safe. */
 @NullMarked
-record QueryEc2Reader(Ec2Query ec2) implements Ec2Reader {
+record QueryEc2Reader(Ec2Calls ec2) implements Ec2Reader {
     /** EC2 accepts this many values in all filters of a request. */
     private static final int MOST_FILTER_VALUES = 200;
 

@@ -1,0 +1,41 @@
+package io.github.rollcall.loadbalancer.internal.cordon;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.Ec2Query;
+import io.github.rollcall.aws.internal.Ec2Calls;
+import io.github.rollcall.aws.internal.Ec2Reader;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Reads cordons with {@code ec2:DescribeInstances}. A result can be some seconds old. A failed read throws a {@code RollcallException}.
+ * Thread-safe.
+ */
+@NullMarked
+public final class CordonReader {
+    private final Ec2Calls calls;
+    private final Ec2Reader ec2;
+
+    /** Creates a reader for a region, without making a request. */
+    public CordonReader(AwsClients aws, String region) {
+        calls = Ec2Query.of(aws, region);
+        ec2 = Ec2Reader.of(aws, region);
+    }
+
+    /** Returns an instance with its cordons, or nothing if EC2 does not know the instance. */
+    public Optional<InstanceCordons> ofInstance(String id) {
+        return ec2.instance(id).map(InstanceCordons::of);
+    }
+
+    /** Returns all cordons of the region. */
+    public RegionCordons ofRegion() {
+        return RegionCordons.of(ec2.instances(new Ec2Reader.Filter("tag-key", List.of(CordonTags.PREFIX + "*"))));
+    }
+
+    /** Returns the present time by the clock of AWS, for {@link Cordon#run}. Call it after a read. */
+    public Instant now() {
+        return calls.now();
+    }
+}
