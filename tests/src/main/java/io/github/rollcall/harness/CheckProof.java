@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * Proves that {@code --check} tests a policy. With the whole policy the check must pass. Without any one action it must exit with
- * 77 and name the action; an action that only {@code Optional} statements list, or an EC2 prerequisite, must be named, but need not fail. No run may change
+ * 77 and name the action; an action that only {@code Optional} statements list, an EC2 prerequisite, or the read of cordons, must be named, but need not fail. No run may change
  * the state.
  */
 public final class CheckProof {
@@ -65,7 +65,7 @@ public final class CheckProof {
 
     private boolean reports(CheckReport report, String action) {
         boolean isPrerequisite = report.exit() == 0
-                && report.with("warning").stream().anyMatch(row -> row.check().equals("EC2 prerequisites"));
+                && report.with("warning").stream().anyMatch(row -> row.check().matches("EC2 prerequisites|cordons"));
         boolean isOptional = isPrerequisite || policy.isOptional(action);
         return (isOptional || report.exit() == 77)
                 && report.checks().stream()

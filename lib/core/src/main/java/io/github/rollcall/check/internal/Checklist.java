@@ -50,6 +50,9 @@ public final class Checklist {
     /** The summary that each row of {@link #addPart} belongs to. A list shares this map with its groups. */
     private final Map<String, Summary> parts;
 
+    /** The names that {@link #omitParts} has received. A list shares this set with its groups. */
+    private final Set<String> omitted;
+
     private final List<Supplier<List<Report.Row>>> entries = new CopyOnWriteArrayList<>();
 
     private record Outcome<T>(Fact.State<T> state, Optional<Finding> finding) {}
@@ -61,9 +64,10 @@ public final class Checklist {
      */
     public record Summary(String name, Function<Map<String, Finding>, Finding> combine) {}
 
-    private Checklist(Workers workers, Map<String, Summary> parts) {
+    private Checklist(Workers workers, Map<String, Summary> parts, Set<String> omitted) {
         this.workers = workers;
         this.parts = parts;
+        this.omitted = omitted;
     }
 
     /** Runs the checks that {@code checks} adds and the check of {@code --http}, prints the report, and returns the exit code. */
@@ -79,7 +83,7 @@ public final class Checklist {
     /** Runs the checks that {@code checks} adds, with a time limit for each. */
     public static Report report(Duration timeLimit, Consumer<Checklist> checks) {
         try (Workers workers = new Workers(timeLimit)) {
-            Checklist list = new Checklist(workers, new ConcurrentHashMap<>());
+            Checklist list = new Checklist(workers, new ConcurrentHashMap<>(), ConcurrentHashMap.newKeySet());
             checks.accept(list);
             return new Report(list.summarize(list.rows()));
         }
@@ -129,7 +133,7 @@ public final class Checklist {
 
     /** Adds a group of checks that depends on a fact. */
     public <P> void group(String name, Fact<P> needed, BiConsumer<Checklist, P> checks) {
-        Checklist group = new Checklist(workers, parts);
+        Checklist group = new Checklist(workers, parts, omitted);
         var _ = start(name, needed, value -> {
             checks.accept(group, value);
             return new Outcome<>(new Fact.Known<>(true), Optional.empty());
@@ -142,6 +146,11 @@ public final class Checklist {
         if (parts.putIfAbsent(name, summary) == null) {
             add(name, needed, check);
         }
+    }
+
+    /** Omits the parts whose names begin with this word from their summary, because another row reports the same thing. */
+    public void omitParts(String word) {
+        omitted.add(word);
     }
 
     /**
@@ -201,7 +210,11 @@ public final class Checklist {
     }
 
     /** Replaces the parts of each summary with one row, at the position of the first part. */
-    private List<Report.Row> summarize(List<Report.Row> rows) {
+    private List<Report.Row> summarize(List<Report.Row> all) {
+        List<Report.Row> rows = all.stream()
+                .filter(row -> !parts.containsKey(row.check())
+                        || !omitted.contains(row.check().split(" ", 2)[0]))
+                .toList();
         List<Report.Row> result = new ArrayList<>();
         Set<Summary> done = new HashSet<>();
         for (Report.Row row : rows) {

@@ -4,6 +4,7 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.Ec2Query;
 import io.github.rollcall.aws.internal.Ec2Calls;
 import io.github.rollcall.aws.internal.Ec2Reader;
+import io.github.rollcall.ec2.InstanceIdentity;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,12 @@ public final class CordonReader {
     public CordonReader(AwsClients aws, String region) {
         calls = Ec2Query.of(aws, region);
         ec2 = Ec2Reader.of(aws, region);
+    }
+
+    /** Returns a reader for the region of an instance, which can differ from the configured region. */
+    public static CordonReader near(AwsClients aws, InstanceIdentity instance) {
+        String own = instance.region();
+        return new CordonReader(aws, own == null || own.isBlank() ? aws.region() : own);
     }
 
     /** Returns an instance with its cordons, or nothing if EC2 does not know the instance. */
