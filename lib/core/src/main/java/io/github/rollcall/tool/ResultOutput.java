@@ -15,9 +15,10 @@ import picocli.CommandLine.ParseResult;
 @NullMarked
 final class ResultOutput {
     private static final Set<String> LISTINGS =
-            Set.of("lbmanager plan", "lbmanager status", "clustercron jobs", "clustercron history");
+            Set.of("lbmanager plan", "lbmanager status", "clustercron jobs", "clustercron history", "rollcall status");
     /** A user's own script can give the options below another meaning. */
-    private static final Set<String> TOOLS = Set.of("clustercron", "elb-presence", "etcd-aws-cluster", "lbmanager");
+    private static final Set<String> TOOLS =
+            Set.of("clustercron", "elb-presence", "etcd-aws-cluster", "lbmanager", "rollcall");
 
     private static final List<String> PREVIEWS = List.of("--dry-run", "--explain");
     private static final List<String> VERDICTS = List.of("--check", "--check-unit", "--status");

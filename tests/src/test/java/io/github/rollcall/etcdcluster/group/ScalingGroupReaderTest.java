@@ -18,6 +18,7 @@ import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGrou
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsResponse;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingInstancesRequest;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingInstancesResponse;
+import software.amazon.awssdk.services.ec2.model.Filter;
 
 /** What EC2 tells of members that are no instance of the group. */
 public class ScalingGroupReaderTest {
@@ -43,6 +44,11 @@ public class ScalingGroupReaderTest {
 
     /** By id it tells of the group's instance, by address of another VPC's. */
     public static final class Ec2 implements Ec2Reader {
+        @Override
+        public List<Ec2Instance> all() {
+            throw new UnsupportedOperationException();
+        }
+
         private final UnaryOperator<String> address;
 
         public Ec2(UnaryOperator<String> address) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The terminal on which a report is shown. */
 @NullMarked
-record Terminal(int columns, boolean hasColor) {
+public record Terminal(int columns, boolean hasColor) {
     private static final int DEFAULT_COLUMNS = 80;
     private static final int FEWEST_COLUMNS = 30;
 
@@ -19,12 +19,17 @@ record Terminal(int columns, boolean hasColor) {
 
     /** Returns the terminal, or empty if stdout is a pipe or a file. */
     static Optional<Terminal> ofStdout() {
+        return ofStdout(System.getenv());
+    }
+
+    /** Does the same with these variables. */
+    public static Optional<Terminal> ofStdout(Map<String, String> environment) {
         try {
             Process shell = new ProcessBuilder("/bin/sh", "-c", QUERY)
                     .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                     .start();
             String size = new String(shell.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-            return shell.onExit().join().exitValue() == 0 ? Optional.of(of(size, System.getenv())) : Optional.empty();
+            return shell.onExit().join().exitValue() == 0 ? Optional.of(of(size, environment)) : Optional.empty();
         } catch (IOException e) {
             Log.of("check").trace(e);
             return Optional.empty();

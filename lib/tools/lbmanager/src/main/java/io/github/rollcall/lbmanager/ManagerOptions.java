@@ -94,6 +94,14 @@ public final class ManagerOptions {
 
         private AwsClients clients;
 
+        /** Returns the default options for a program that has its own clients. */
+        public static LoadBalancers of(AwsClients clients) {
+            LoadBalancers options = new LoadBalancers();
+            options.clients = clients;
+            options.rate = 10;
+            return options;
+        }
+
         /** Returns the same clients on every call. */
         AwsClients clients() {
             if (clients == null) {

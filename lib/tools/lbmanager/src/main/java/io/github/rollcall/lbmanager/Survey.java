@@ -150,6 +150,25 @@ public final class Survey {
         return code;
     }
 
+    /** Returns what {@link #printPlan} prints. */
+    public List<PlanReport> plans(ManagerOptions.Changes changes) {
+        List<PlanReport> reports = new ArrayList<>();
+        var _ = plan(changes.planner(), reports::add);
+        return reports;
+    }
+
+    /** Returns the keys that were read. */
+    public KeyIndex keys() {
+        return desired;
+    }
+
+    /** Returns why a load balancer that may exist could not be read. */
+    public Optional<RollcallException> failure(LoadBalancerId id) {
+        return observations.get(id) instanceof Observation.Failed failed
+                ? Optional.of(failed.cause())
+                : Optional.empty();
+    }
+
     private int plan(ManagerOptions.Changes changes, Consumer<PlanReport> out) {
         if (desired.isEmpty()) {
             Log.of("lbmanager")

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.awscore.AwsRequest;
@@ -24,6 +25,9 @@ import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingInst
 public final class AutoScalingReader {
     /** The limit of {@code DescribeAutoScalingInstances}. */
     private static final int MOST_IDS = 50;
+
+    /** The limit of {@code DescribeAutoScalingGroups}. */
+    private static final int MOST_GROUPS = 100;
 
     /**
      * An instance in a group.
@@ -111,6 +115,21 @@ public final class AutoScalingReader {
             throw AwsErrors.foreign("no list of groups");
         }
         return response.autoScalingGroups().stream().findFirst();
+    }
+
+    /**
+     * Returns all groups of the region.
+     *
+     * @param summary keeps what the caller needs of a group, so that only one page is in memory at a time
+     */
+    public <T> List<T> groups(Function<AutoScalingGroup, T> summary) {
+        return AwsErrors.translate(() -> client
+                .get()
+                .describeAutoScalingGroupsPaginator(request -> limited(request).maxRecords(MOST_GROUPS))
+                .autoScalingGroups()
+                .stream()
+                .map(summary)
+                .toList());
     }
 
     /** Returns the group with this name, unless it does not exist or is being deleted. */

@@ -40,6 +40,9 @@ public interface Ec2Reader {
      */
     List<Ec2Instance> instances(Filter filter, Filter... further);
 
+    /** Returns all instances of the region, including those that were terminated recently. */
+    List<Ec2Instance> all();
+
     /** Returns an instance, or nothing if EC2 does not know it. */
     default Optional<Ec2Instance> instance(String id) {
         // A filter returns no instance for an unknown ID, whereas a list of IDs would be an error.

@@ -24,6 +24,9 @@ record QueryEc2Reader(Ec2Calls ec2) implements Ec2Reader {
     /** EC2 accepts this many values in all filters of a request. */
     private static final int MOST_FILTER_VALUES = 200;
 
+    /** A page is parsed as a whole, so its size limits the memory. */
+    private static final int PAGE = 500;
+
     @Override
     public List<Ec2Instance> instances(Filter filter, Filter... further) {
         if (Stream.of(further).anyMatch(other -> other.values().isEmpty())) {
@@ -39,6 +42,12 @@ record QueryEc2Reader(Ec2Calls ec2) implements Ec2Reader {
             allPages(parameters(filters)).forEach(instance -> found.put(instance.id(), instance));
         }
         return List.copyOf(found.values());
+    }
+
+    /** A request with filters has no page size, because EC2 can then respond with many empty pages. */
+    @Override
+    public List<Ec2Instance> all() {
+        return allPages(Map.of("MaxResults", String.valueOf(PAGE)));
     }
 
     private static Map<String, String> parameters(List<Filter> filters) {

@@ -53,6 +53,11 @@ public final class AutoScalingMembers {
                                 ? "check the name and the region"
                                 : "check the ARN and --region, or use the name of the group",
                         null));
+        return of(group);
+    }
+
+    /** Returns the instances of a group that has been read. */
+    public static List<MemberHealth> of(AutoScalingGroup group) {
         return group.instances().stream()
                 .map(instance ->
                         member(instance.instanceId(), instance.lifecycleStateAsString(), instance.healthStatus()))

@@ -67,6 +67,11 @@ public final class JobReport {
         return time.isAfter(now) ? Duration.ZERO : Duration.between(time, now);
     }
 
+    /** Returns the age of an event, such as {@code 3h}. */
+    public static String ageText(Instant time, Instant now) {
+        return ageText(age(time, now));
+    }
+
     /** Rounds down to a unit of which the age has at least two. */
     private static String ageText(Duration age) {
         if (age.toDays() >= 2) {
@@ -78,7 +83,8 @@ public final class JobReport {
         return age.toMinutes() >= 2 ? age.toMinutes() + "m" : age.toSeconds() + "s";
     }
 
-    private static String describe(Pause pause) {
+    /** Returns a phrase such as {@code by alice at 2027-01-09T08:00:00Z: migration}. */
+    public static String describe(Pause pause) {
         return "by " + Objects.requireNonNullElse(pause.user(), "unknown")
                 + (pause.since() == null ? "" : " at " + time(pause.since()))
                 + (pause.reason() == null ? "" : ": " + pause.reason());
@@ -99,6 +105,14 @@ public final class JobReport {
     }
 
     public static String json(List<Job> jobs, Instant now) {
+        JsonObject all = new JsonObject();
+        all.addProperty("time", now.toString());
+        all.add("jobs", rows(jobs, now));
+        return printed(all);
+    }
+
+    /** Returns one JSON object for each job. */
+    public static JsonArray rows(List<Job> jobs, Instant now) {
         JsonArray rows = new JsonArray();
         for (Job job : jobs) {
             JsonObject row = new JsonObject();
@@ -126,10 +140,7 @@ public final class JobReport {
             row.add("pause", job.pause().map(JobReport::json).orElse(null));
             rows.add(row);
         }
-        JsonObject all = new JsonObject();
-        all.addProperty("time", now.toString());
-        all.add("jobs", rows);
-        return printed(all);
+        return rows;
     }
 
     private static JsonObject json(Job job, RunRecord run) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  * @param groups the name of each backup's Auto Scaling group, if it is known
  */
 @NullMarked
-record BackupListing(List<Backup> backups, Map<Backup, String> groups) {
+public record BackupListing(List<Backup> backups, Map<Backup, String> groups) {
     private static final List<String> HEADER = List.of("TIME", "REVISION", "SIZE", "CLUSTER", "ETCD", "KEY");
 
     /** Lists the backups by history and revision, newest first. */
@@ -77,6 +77,13 @@ record BackupListing(List<Backup> backups, Map<Backup, String> groups) {
     }
 
     private JsonObject object(Backup backup) {
+        JsonObject object = fieldsOf(backup);
+        object.addProperty("group", groups.get(backup));
+        return object;
+    }
+
+    /** Returns the JSON fields that follow from the name and the size of a backup. */
+    public static JsonObject fieldsOf(Backup backup) {
         JsonObject object = new JsonObject();
         object.addProperty("time", backup.time().toString());
         object.addProperty("revision", backup.revision());
@@ -84,7 +91,6 @@ record BackupListing(List<Backup> backups, Map<Backup, String> groups) {
         object.addProperty("cluster", backup.cluster());
         object.addProperty("etcdVersion", backup.etcdVersion());
         object.addProperty("key", backup.key());
-        object.addProperty("group", groups.get(backup));
         return object;
     }
 }

@@ -165,7 +165,8 @@ public final class BackupRows {
         return BackupSize.problem(backup).orElseGet(() -> Finding.ok(backup.describe()));
     }
 
-    private static Finding newest(Optional<Backup> backup, Duration old) {
+    /** Judges the backup that a restore would use, by its size and its age. */
+    public static Finding newest(Optional<Backup> backup, Duration old) {
         return backup.flatMap(BackupSize::problem).orElseGet(() -> BackupAge.of(backup, old, Instant.now()));
     }
 }

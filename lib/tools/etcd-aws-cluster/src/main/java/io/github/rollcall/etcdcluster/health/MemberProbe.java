@@ -19,19 +19,24 @@ import org.jspecify.annotations.NullMarked;
 
 /** Requests the state of each member from its client port. It keeps a connection only to the members that are serving. */
 @NullMarked
-final class MemberProbe implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
+public final class MemberProbe implements AutoCloseable {
     private final EtcdOptions etcd;
+    private final Duration timeout;
     private final Map<String, EtcdMaintenance> connections = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("members"));
 
     MemberProbe(EtcdOptions etcd) {
+        this(etcd, Duration.ofSeconds(5));
+    }
+
+    /** Creates a probe whose requests each have this timeout. */
+    public MemberProbe(EtcdOptions etcd, Duration timeout) {
+        this.timeout = timeout;
         this.etcd = etcd;
     }
 
     /** Probes the members concurrently, so that unreachable members cost one timeout in total. */
-    List<MemberCondition> probe(List<EtcdMember> members) {
+    public List<MemberCondition> probe(List<EtcdMember> members) {
         List<CompletableFuture<MemberCondition>> requests = members.stream()
                 .map(member -> CompletableFuture.supplyAsync(() -> probe(member), threads))
                 .toList();
@@ -65,7 +70,7 @@ final class MemberProbe implements AutoCloseable {
         State ifItFails = State.UNREACHABLE;
         try {
             EtcdMaintenance connection =
-                    connections.computeIfAbsent(url, key -> new EtcdMaintenance(etcd, URI.create(key), TIMEOUT));
+                    connections.computeIfAbsent(url, key -> new EtcdMaintenance(etcd, URI.create(key), timeout));
             EtcdMaintenance.Report report = connection.report();
             if (report.memberId() != member.id()) {
                 return new MemberCondition(member, State.UNREACHABLE, "another etcd member responds at " + url);

@@ -59,7 +59,8 @@ public record PlanReport(
                 + "\n";
     }
 
-    private JsonObject object() {
+    /** Returns the JSON object of this load balancer. */
+    public JsonObject object() {
         JsonObject object = new JsonObject();
         object.addProperty("loadBalancer", id.toString());
         problem.ifPresent(text -> object.addProperty("problem", text));
