@@ -61,7 +61,7 @@ public final class InProcess implements ToolCommand {
 
     /** A tool by its alias or its class, as picocli reads it. */
     public static Tool tool(String tool) {
-        String name = tool.replace("-", "") + ".java";
+        String name = (tool.equals("rollcall") ? "RollcallCommand" : tool.replace("-", "")) + ".java";
         try (Stream<Path> scripts = Files.list(ToolRunner.root().resolve("scripts"))) {
             return script(scripts.filter(s -> s.getFileName().toString().equalsIgnoreCase(name))
                             .findFirst()

@@ -1,0 +1,169 @@
+package io.github.rollcall.script.internal.status;
+
+import static io.github.rollcall.script.internal.status.StatusSection.count;
+
+import com.google.gson.JsonObject;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.EtcdMaintenance;
+import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcd.internal.Runbooks;
+import io.github.rollcall.etcdcluster.health.MemberCondition;
+import io.github.rollcall.etcdcluster.health.MemberProbe;
+import io.github.rollcall.etcdcluster.health.QuorumOutlook;
+import io.github.rollcall.script.internal.status.StatusSection.Remark;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
+import io.github.rollcall.tool.internal.Retry;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Reports the members and alarms of etcd by the rules of etcd-watch. Its timeouts add up to less than 15 seconds. */
+@NullMarked
+final class EtcdSection {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
+
+    /** What a configured endpoint has responded. */
+    private record Contact(URI url, long memberId, List<EtcdMember> members) {}
+
+    private EtcdSection() {}
+
+    static EtcdConnection connect(StatusOptions options) {
+        return options.etcd().connect(TIMEOUT);
+    }
+
+    /** The first request of a process can time out on a busy computer. A third attempt would exceed the 15 seconds. */
+    static <T> T twice(Supplier<T> request) {
+        return Retry.withBackoff(Duration.ofMillis(200), Duration.ofMillis(200))
+                .atMost(2)
+                .get(request);
+    }
+
+    static StatusSection read(EtcdOptions etcd, Executor threads) {
+        List<Contact> contacts = twice(() -> anyOf(etcd.endpoints(), url -> contact(etcd, url), threads));
+        List<EtcdMember> members = contacts.getFirst().members().stream()
+                .map(member -> withEndpoints(member, contacts))
+                .sorted(Comparator.comparing(EtcdMember::label))
+                .toList();
+        List<RollcallException> failures = new ArrayList<>();
+        CompletableFuture<Set<String>> alarms = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return anyOf(contacts, contact -> alarms(etcd, contact.url()), threads)
+                                .getFirst();
+                    } catch (RollcallException e) {
+                        failures.add(Diagnosis.prefixed("cannot read the alarms", e));
+                        return Set.of();
+                    }
+                },
+                threads);
+        try (MemberProbe probe = new MemberProbe(etcd, PROBE_TIMEOUT)) {
+            StatusSection section = of(probe.probe(members), alarms.join());
+            section.fail(failures);
+            return section;
+        }
+    }
+
+    private static Contact contact(EtcdOptions etcd, URI url) {
+        try (EtcdConnection member = etcd.connectToMember(url, TIMEOUT)) {
+            return new Contact(
+                    url,
+                    member.cluster().status().memberId(),
+                    member.cluster().members().members());
+        }
+    }
+
+    private static Set<String> alarms(EtcdOptions etcd, URI url) {
+        try (EtcdMaintenance member = new EtcdMaintenance(etcd, url, PROBE_TIMEOUT)) {
+            return member.alarms();
+        }
+    }
+
+    /** Makes the requests concurrently, and returns the successful results. It fails only if all of them fail. */
+    private static <A, T> List<T> anyOf(List<A> targets, Function<A, T> request, Executor threads) {
+        List<T> results = new ArrayList<>();
+        List<RollcallException> failures = new ArrayList<>();
+        for (CompletableFuture<T> result : targets.stream()
+                .map(target -> CompletableFuture.supplyAsync(() -> request.apply(target), threads))
+                .toList()) {
+            try {
+                results.add(FleetStatus.join(result));
+            } catch (RollcallException e) {
+                failures.add(e);
+            }
+        }
+        if (results.isEmpty()) {
+            throw failures.getFirst();
+        }
+        return results;
+    }
+
+    /** A laptop may reach a member only through a tunnel, and not at the URL that the member advertises. */
+    private static EtcdMember withEndpoints(EtcdMember member, List<Contact> contacts) {
+        List<String> urls = contacts.stream()
+                .filter(contact -> contact.memberId() == member.id())
+                .map(contact -> contact.url().toString())
+                .toList();
+        return new EtcdMember(
+                member.id(),
+                member.name(),
+                member.peerUrls(),
+                Stream.concat(urls.stream(), member.clientUrls().stream())
+                        .distinct()
+                        .toList(),
+                member.learner());
+    }
+
+    static StatusSection of(List<MemberCondition> members, Set<String> alarms) {
+        StatusSection section = new StatusSection(StatusSubject.ETCD);
+        long serving = members.stream().filter(MemberCondition::isServing).count();
+        // A member that confirms a read proves the quorum, even if this computer cannot reach the other members.
+        if (serving == 0
+                && new QuorumOutlook(members, Map.of()).failuresTolerated().orElse(0) < 0) {
+            section.problems.add(
+                    new Remark("etcd", Optional.empty(), "the cluster has no quorum; see " + Runbooks.RECOVERY));
+        }
+        alarms.stream()
+                .sorted()
+                .forEach(alarm -> section.problems.add(
+                        new Remark("etcd", Optional.empty(), "the alarm " + alarm + " is active")));
+        for (MemberCondition condition : members) {
+            EtcdMember member = condition.member();
+            String text = condition.state() + (condition.reason().isEmpty() ? "" : ": " + condition.reason());
+            Remark remark = new Remark("etcd", Optional.of(member.label()), text);
+            section.members.add(remark);
+            switch (condition.state()) {
+                case LEADER, FOLLOWER -> {}
+                case LEARNER -> section.notes.add(remark);
+                // A voting member that has not started already counts against the quorum.
+                case NOT_STARTED -> (member.learner() ? section.notes : section.problems).add(remark);
+                case NO_QUORUM, UNREACHABLE -> section.problems.add(remark);
+                case UNKNOWN ->
+                    section.fail(List.of(
+                            new RollcallException(ExitCode.REFUSED, member.label() + ": " + condition.reason())));
+            }
+            JsonObject row = new JsonObject();
+            row.addProperty("member", member.name());
+            row.addProperty("id", member.hexId());
+            row.addProperty("health", condition.state().toString());
+            row.addProperty("description", condition.reason());
+            section.rows.add(row);
+        }
+        section.summarize(serving + " of " + count(members.size(), "member") + " serving");
+        return section;
+    }
+}
