@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import software.amazon.awssdk.services.ec2.model.Filter;
 
 /** Translates between the types of {@link Ec2Reader} and EC2's query protocol. Thread-safe. */
 @NullMarked
