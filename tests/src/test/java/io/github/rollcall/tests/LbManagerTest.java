@@ -159,7 +159,7 @@ class LbManagerTest extends LbManagerScene {
         manager();
 
         names.forEach(name -> awaitMembersOf(name, ids));
-        awaitCalls(11, () -> aws.calls(AwsProxy.ANY));
+        awaitCalls(11, () -> aws.calls(AwsProxy.ANY) - aws.calls("DescribeInstances"));
     }
 
     @Test

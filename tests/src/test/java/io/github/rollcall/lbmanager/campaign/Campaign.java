@@ -2,6 +2,7 @@ package io.github.rollcall.lbmanager.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Cordons;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.HostedZone;
@@ -20,6 +21,7 @@ import io.github.rollcall.membership.internal.KeyObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +63,7 @@ final class Campaign implements AutoCloseable {
     private final Map<LoadBalancerId, Set<String>> lastSeen = new HashMap<>();
     private final List<Replica> replicas = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
+    private final Set<String> cordoned = new HashSet<>();
     private int removals;
     private boolean isInOutage;
 
@@ -128,7 +131,7 @@ final class Campaign implements AutoCloseable {
                 subjects.stream().filter(some -> some.id().equals(changed)).toList()) {
             Set<String> now = subject.registered().get();
             for (String member : lastSeen.getOrDefault(subject.id(), Set.of())) {
-                if (!now.contains(member)) {
+                if (!now.contains(member) && !cordoned.contains(member)) {
                     removals++;
                     if (isInOutage && member.equals(subject.candidates().get(0))) {
                         violations.add(subject.folder() + member + " was deregistered although it kept serving");
@@ -249,6 +252,34 @@ final class Campaign implements AutoCloseable {
         time.after(Duration.ofSeconds(60), this::withdrawAll);
         keys.forEach(key -> time.after(Duration.ofMillis(80_000 + random.nextInt(15_000)), () -> etcd.put(key)));
         time.sleep(Duration.ofSeconds(100));
+    }
+
+    /**
+     * Cordons an instance that has keys in the first load balancer of each type, and ends the cordon after random faults. The
+     * addresses of the first domain name are meant to leave, so only their result is checked.
+     */
+    void cordon(int events) {
+        int index = random.nextInt(subjects.getFirst().candidates().size());
+        String id = subjects.getFirst().candidates().get(index);
+        String address = subjects.get(2).candidates().get(index);
+        cordoned.addAll(List.of(id, address));
+        aws.instance(id).addresses(address).cordon(Cordons.ofInstance());
+        for (int search = 0; search < 2; search++) {
+            aws.classic("web0").deregister(new Member(id, null));
+            aws.targetGroup("api0").deregister(new Member(id, null));
+            time.sleep(Duration.ofSeconds(15));
+        }
+        for (int i = 0; i < events; i++) {
+            injectFault();
+            time.sleep(Duration.ofMillis(random.nextInt(30_000)));
+            assertThat(subjects.subList(0, 2))
+                    .noneMatch(subject -> subject.registered().get().contains(id));
+        }
+        time.sleep(RECOVERY);
+        assertThat(subjects.get(2).registered().get()).isNotEmpty().doesNotContain(address);
+        aws.instance(id).deleteCordons();
+        recover();
+        cordoned.clear();
     }
 
     private void changeKeys() {

@@ -70,6 +70,16 @@ class LbManagerCampaignTest {
     }
 
     @Test
+    void aCordonedInstanceStaysOutOfEveryTypeUnderFaults() {
+        seeds(Tier.size(8, 200))
+                .forEach(seed -> run(seed, 1, 3, campaign -> {
+                    campaign.announceAll();
+                    campaign.recover();
+                    campaign.cordon(20);
+                }));
+    }
+
+    @Test
     void theOutagesFindAManagerThatDoesNotWaitForExpiredKeys() {
         assertThatThrownBy(() -> LongStream.range(0, 8)
                         .forEach(seed -> run(seed, 1, 3, Defect.IGNORES_GAPS, LbManagerCampaignTest::outages)))

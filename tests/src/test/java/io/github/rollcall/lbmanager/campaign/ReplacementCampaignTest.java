@@ -3,6 +3,8 @@ package io.github.rollcall.lbmanager.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.harness.Cordons;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.Tier;
@@ -13,12 +15,21 @@ import io.github.rollcall.lbmanager.ChangeRules.Policy;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonReader;
+import io.github.rollcall.loadbalancer.internal.cordon.Placement;
+import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -27,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Replaces all keys of a target group again and again, beside a member that was registered by hand. Replicas are killed, stopped and
- * cut off, responses are lost, and etcd is restored. {@code -Drollcall.seed=N} replays one seed.
+ * cut off, responses are lost, members are cordoned, and etcd is restored. {@code -Drollcall.seed=N} replays one seed.
  */
 @Tag(Tier.SLOW)
 class ReplacementCampaignTest {
@@ -47,6 +58,22 @@ class ReplacementCampaignTest {
         Long seed = Long.getLong("rollcall.seed");
         (seed == null ? LongStream.range(0, Tier.size(12, 200)) : LongStream.of(seed))
                 .forEach(one -> run(one, Policy.KEEP_EXISTING, WAIT, Fleet::runScripts));
+    }
+
+    @Test
+    void twoOperatorsCordonMembersWhileKeysAndLeadersChange() {
+        Long seed = Long.getLong("rollcall.seed");
+        (seed == null ? LongStream.range(0, Tier.size(8, 200)) : LongStream.of(seed))
+                .forEach(one -> run(one, Policy.KEEP_EXISTING, WAIT, Fleet::runCordons));
+    }
+
+    @Test
+    void theCampaignFindsAManagerThatCannotReadCordons() {
+        assertThatThrownBy(() -> run(0, Policy.KEEP_EXISTING, WAIT, fleet -> {
+                    fleet.aws.deny("DescribeInstances");
+                    fleet.runCordons();
+                }))
+                .hasMessageContaining("is registered although it is cordoned");
     }
 
     @Test
@@ -78,6 +105,8 @@ class ReplacementCampaignTest {
         private final SimulatedEtcd etcd;
         private final List<Replica> replicas = new ArrayList<>();
         private final List<String> violations = new ArrayList<>();
+        private final Set<String> cordoned = new HashSet<>();
+        private final Set<String> confirmedOut = new TreeSet<>();
         private List<String> release = List.of();
         private int instances;
         private boolean mustServe;
@@ -100,7 +129,10 @@ class ReplacementCampaignTest {
         }
 
         private void check() {
-            if (!api.state(BY_HAND).isRegistered()) {
+            confirmedOut.stream()
+                    .filter(id -> api.state(id).isRegistered())
+                    .forEach(id -> violations.add(id + " is registered although it is cordoned at " + time.elapsed()));
+            if (!api.state(BY_HAND).isRegistered() && !cordoned.contains(BY_HAND)) {
                 violations.add("the member that was registered by hand has left at " + time.elapsed());
             }
             if (mustServe
@@ -151,6 +183,72 @@ class ReplacementCampaignTest {
                 }
                 settle();
                 capacity = next.size();
+            }
+        }
+
+        /** One operator cordons a member with a key, and the other the member without one. The rest of the release is replaced. */
+        void runCordons() {
+            replaceKeys(newRelease());
+            settle();
+            for (int round = 0; round < 4; round++) {
+                String patched = release.getFirst();
+                List<CompletableFuture<Void>> ends = Stream.of(patched, BY_HAND)
+                        .map(id -> cordon(id, Duration.ofSeconds(20 + random.nextInt(200))))
+                        .toList();
+                disturb();
+                String added = "i-" + ++instances;
+                etcd.put(FOLDER + added);
+                etcd.delete(FOLDER + release.getLast());
+                release = List.of(patched, added);
+                disturb();
+                time.runUntil(() -> ends.stream().allMatch(CompletableFuture::isDone), WAIT.multipliedBy(2));
+                settle();
+                assertThat(ends).allMatch(CompletableFuture::isDone);
+                assertThat(etcd.managed.values())
+                        .allMatch(record -> record.cordoned().isEmpty());
+            }
+        }
+
+        /** Acts as a script does. Its calls share the account's throttling, so it cannot begin while EC2 is throttled. */
+        private CompletableFuture<Void> cordon(String id, Duration length) {
+            CompletableFuture<Void> end = new CompletableFuture<>();
+            Member member = new Member(id, 8080);
+            Cordon cordon = Cordons.ofInstance(Placement.inGroup("api", id, 8080));
+            time.host().start("operator", () -> {
+                time.sleep(Duration.ofMillis(random.nextInt(60_000)));
+                awaitReadsOfEc2(1);
+                aws.instance(id).cordon(cordon);
+                cordoned.add(id);
+                do {
+                    api.deregister(member);
+                    awaitReadsOfEc2(15);
+                } while (api.state(member).isRegistered());
+                confirmedOut.add(id);
+                time.sleep(length);
+                confirmedOut.remove(id);
+                aws.instance(id).cordon(cordon.with(Cordon.State.RETURNING, Optional.empty()));
+                api.register(member);
+                while (api.state(member) != Balancer.State.HEALTHY) {
+                    time.sleep(Duration.ofSeconds(1));
+                }
+                aws.instance(id).deleteCordons();
+                cordoned.remove(id);
+                end.complete(null);
+            });
+            return end;
+        }
+
+        /** Reads once per second, until this many reads have succeeded. */
+        private void awaitReadsOfEc2(int count) {
+            CordonReader reader = new CordonReader(aws.clients("operator", 0), StrictAws.REGION);
+            for (int done = 0; done < count; ) {
+                try {
+                    var _ = reader.ofInstance(BY_HAND);
+                    done++;
+                } catch (RollcallException e) {
+                    done += AwsErrors.isDenied(e) ? 1 : 0;
+                }
+                time.sleep(Duration.ofSeconds(1));
             }
         }
 

@@ -1,7 +1,6 @@
 package io.github.rollcall.lbmanager.campaign;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.etcd.KeyRevisions;
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.etcd.WatchGap;
@@ -12,10 +11,12 @@ import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.cordon.CordonWatch;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.keys.VanishedKeys;
 import io.github.rollcall.lbmanager.reconcile.LoadBalancerReconciler;
+import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot;
 import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.lbmanager.reconcile.ManagerRecords;
 import io.github.rollcall.lbmanager.reconcile.Planner;
@@ -83,13 +84,16 @@ final class Replica implements ReconcileQueue.Scheduler {
         this.defect = defect;
         this.checkRules = checkRules;
         host = time.host();
-        LoadBalancerApis real = new LoadBalancerApis(aws.clients("lbmanager", 0), 10, () -> {});
+        AwsClients clients = aws.clients("lbmanager", 0);
+        LoadBalancerApis real = new LoadBalancerApis(clients, 10, () -> {});
         Function<LoadBalancerId, LoadBalancerApi> apis =
                 id -> RemoteApi.of(real.of(id), this::latency, this::requireLeader);
         ChangeHistory history = new ChangeHistory();
         Planner planner = new Planner(rules, Optional.empty());
+        CordonWatch cordons = new CordonWatch(clients, keys, apis, this);
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
                 keys,
+                cordons,
                 vanished::awaitedIn,
                 planner,
                 () -> etcd.isRestored ? "etcd was restored" : null,
@@ -101,6 +105,7 @@ final class Replica implements ReconcileQueue.Scheduler {
                 ? () -> host.instant().plus(Duration.ofMinutes(++clockReadings))
                 : host;
         loop = new ReconcileLoop(keys, reconciler, apis, history, 16, this, clock, this::backoff);
+        cordons.follow(loop);
         activation = new Activation(loop, this::catchUp, () -> request(() -> Map.copyOf(etcd.managed)), () -> {}, this);
         host.repeat("election", Duration.ofSeconds(1), () -> always(this::campaign));
         host.repeat("watch", Duration.ofMillis(250), () -> always(this::watch));
@@ -115,6 +120,10 @@ final class Replica implements ReconcileQueue.Scheduler {
     private Duration backoff(RetryPolicies policy, int failures) {
         long ceiling = Math.min(policy.most().toMillis(), policy.first().toMillis() << Math.min(failures - 1, 30));
         return Duration.ofMillis(time.random().nextLong(ceiling + 1));
+    }
+
+    List<LoadBalancerSnapshot> snapshots() {
+        return loop.snapshots();
     }
 
     void kill() {
@@ -311,7 +320,12 @@ final class Replica implements ReconcileQueue.Scheduler {
 
         @Override
         public void deleteUnchanged(Collection<DesiredMembers.Key> stale) {
-            assertThat(stale).as("class multiple has no superseded keys").isEmpty();
+            stale.forEach(key -> write(() -> {
+                SimulatedEtcd.Entry entry = etcd.keys.get(key.text());
+                if (entry != null && entry.revision() == key.revision()) {
+                    etcd.delete(key.text());
+                }
+            }));
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.DnsApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.cordon.BalancerCordons;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
@@ -117,6 +118,7 @@ class DnsReconcilerTest {
         Planner planner = new Planner(new ChangeRules(policy, minMembers, "100%", switchTimeout, false), requiredTtl);
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
                 keys,
+                (_, _) -> Optional.of(BalancerCordons.NONE),
                 any -> Set.of(),
                 planner,
                 () -> hold,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.cordon.BalancerCordons;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
@@ -79,6 +80,7 @@ class FullBalancerReconcilerTest {
                 new ChangeRules(ChangeRules.Policy.SYNC, 0, "100%", switchTimeout, false), Optional.empty());
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
                 keys,
+                (_, _) -> Optional.of(BalancerCordons.NONE),
                 any -> Set.of(),
                 planner,
                 () -> hold,

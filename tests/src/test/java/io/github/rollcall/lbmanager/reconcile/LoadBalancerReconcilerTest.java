@@ -11,6 +11,7 @@ import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.MemberSnapshot;
+import io.github.rollcall.lbmanager.cordon.BalancerCordons;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
@@ -188,7 +189,15 @@ class LoadBalancerReconcilerTest {
         Planner planner =
                 new Planner(new ChangeRules(policy, minMembers, "100%", switchTimeout, false), Optional.empty());
         return new LoadBalancerReconciler(
-                keys, any -> Set.of(), planner, () -> restored, store, id -> aws, history, time::nanoTime);
+                keys,
+                (_, _) -> Optional.of(BalancerCordons.NONE),
+                any -> Set.of(),
+                planner,
+                () -> restored,
+                store,
+                id -> aws,
+                history,
+                time::nanoTime);
     }
 
     /** A loop that has registered these. */

@@ -116,7 +116,7 @@ class PlannerTest {
     }
 
     private static ManagedRecord record(String existing, String retiring) {
-        return new ManagedRecord(Set.of(), members(existing), members(retiring), NewMembers.NONE);
+        return new ManagedRecord(Set.of(), members(existing), members(retiring), NewMembers.NONE, Set.of());
     }
 
     private static DesiredMembers keys(MemberClass memberClass, String ids) {

@@ -7,6 +7,7 @@ import io.github.rollcall.harness.ManualScheduler;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.MemberSnapshot;
+import io.github.rollcall.lbmanager.cordon.BalancerCordons;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.replica.KeysLostInReset;
 import io.github.rollcall.lbmanager.replica.Leadership;
@@ -41,7 +42,15 @@ class ReconcileLoopTest {
     private final ReconcileLoop loop = new ReconcileLoop(
             keys,
             new LoadBalancerReconciler(
-                    keys, any -> Set.of(), planner, () -> "suspended", null, id -> aws, history, time::nanoTime),
+                    keys,
+                    (_, _) -> Optional.of(BalancerCordons.NONE),
+                    any -> Set.of(),
+                    planner,
+                    () -> "suspended",
+                    null,
+                    id -> aws,
+                    history,
+                    time::nanoTime),
             id -> aws,
             history,
             1,

@@ -7,6 +7,7 @@ import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.etcd.WatchGap;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.cordon.BalancerCordons;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.keys.VanishedKeys;
 import io.github.rollcall.loadbalancer.Member;
@@ -31,6 +32,7 @@ class VanishedKeysTest {
     private final LoadBalancerReconcilerTest.InMemory aws = new LoadBalancerReconcilerTest.InMemory();
     private final LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
             keys,
+            (_, _) -> Optional.of(BalancerCordons.NONE),
             vanished::awaitedIn,
             new Planner(new ChangeRules(ChangeRules.Policy.SYNC, 0, "100%", null, false), Optional.empty()),
             () -> null,

@@ -51,7 +51,8 @@ class ManagerStateStoreTest {
                 owned,
                 Set.of(new Member("i-7", null)),
                 Set.of(new Member("i-8", null)),
-                NewMembers.NONE.with(owned, Instant.ofEpochMilli(1_234)));
+                NewMembers.NONE.with(owned, Instant.ofEpochMilli(1_234)),
+                Set.of(new Member("i-2", null)));
         store.save(WEB, record);
         assertThat(store.isManaged(WEB)).isTrue();
         assertThat(store.managed()).isEqualTo(Map.of(WEB, record));

@@ -1,5 +1,6 @@
 package io.github.rollcall.script.internal;
 
+import com.google.common.collect.Sets;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
@@ -7,7 +8,12 @@ import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.MemberSnapshot;
+import io.github.rollcall.lbmanager.cordon.CordonWatch;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
+import io.github.rollcall.lbmanager.reconcile.CordonRule;
+import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot;
+import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
+import io.github.rollcall.lbmanager.reconcile.Observation;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.membership.MemberKey;
@@ -79,6 +85,7 @@ public final class Keys {
     public List<Difference> differences(AwsClients aws) {
         KeyIndex desired = EtcdPatience.read(this::desiredState);
         LoadBalancerApis apis = new LoadBalancerApis(aws, REQUESTS_PER_SECOND, () -> {});
+        CordonWatch cordons = CordonWatch.once(aws, desired, apis, desired.balancers());
         List<Difference> differences = new ArrayList<>();
         for (LoadBalancerId id : new TreeSet<>(desired.balancers())) {
             MemberSnapshot actual = apis.of(id).members(Set.of(id)).get(id);
@@ -89,13 +96,17 @@ public final class Keys {
                 differences.add(new Difference(id.toString(), List.of(), List.of(), Optional.of(problem)));
                 continue;
             }
-            Set<Member> wanted = actual.complete(desired.members(id).members());
-            if (!wanted.equals(actual.members())) {
-                differences.add(new Difference(
-                        id.toString(),
-                        without(wanted, actual.members()),
-                        without(actual.members(), wanted),
-                        Optional.empty()));
+            CordonRule rule = new CordonRule(LoadBalancerSnapshot.of(
+                    id,
+                    new Observation.Members(actual.members(), actual.port(), Set.of()),
+                    cordons.await(id),
+                    ManagedRecord.EMPTY));
+            Set<Member> wanted =
+                    actual.complete(rule.effective(desired.members(id)).members());
+            List<String> missing = without(Sets.difference(wanted, rule.covered(wanted)), actual.members());
+            List<String> extra = without(actual.members(), wanted);
+            if (!missing.isEmpty() || !extra.isEmpty()) {
+                differences.add(new Difference(id.toString(), missing, extra, Optional.empty()));
             }
         }
         return List.copyOf(differences);

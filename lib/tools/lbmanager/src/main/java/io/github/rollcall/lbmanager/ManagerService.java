@@ -5,6 +5,7 @@ import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.cordon.CordonWatch;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.keys.SimilarPathWarner;
 import io.github.rollcall.lbmanager.keys.VanishedKeys;
@@ -117,9 +118,19 @@ public final class ManagerService implements Monitored {
         AwsClients aws = balancers.clients();
         LoadBalancerApis apis = new LoadBalancerApis(aws, balancers.rate, leadership::require, how.dnsTtl());
         ChangeHistory history = new ChangeHistory();
+        CordonWatch cordons = new CordonWatch(aws, desired, apis::of, threads);
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
-                desired, vanished::awaitedIn, planner, this::holdReason, store, apis::of, history, threads::nanoTime);
+                desired,
+                cordons,
+                vanished::awaitedIn,
+                planner,
+                this::holdReason,
+                store,
+                apis::of,
+                history,
+                threads::nanoTime);
         loop = new ReconcileLoop(desired, reconciler, apis::of, history, balancers.concurrency, threads, clock);
+        cordons.follow(loop);
         activation =
                 new Activation(loop, watcher::catchUp, this::loadRecords, () -> firstActive.complete(null), threads);
         stepDown = new StepDownPolicy(resync);

@@ -1,14 +1,18 @@
 package io.github.rollcall.lbmanager;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.cordon.BalancerCordons;
+import io.github.rollcall.lbmanager.cordon.CordonWatch;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.keys.SimilarPathWarner;
+import io.github.rollcall.lbmanager.reconcile.CordonRule;
 import io.github.rollcall.lbmanager.reconcile.Lane;
 import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot;
 import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
@@ -59,6 +63,7 @@ public final class Survey {
     private final int concurrency;
     private final String configPath;
     private final KeyIndex desired;
+    private final CordonWatch cordons;
     private final @Nullable String restored;
     private final Map<LoadBalancerId, ManagedRecord> managed;
     private final Map<LoadBalancerId, Observation> observations = new ConcurrentSkipListMap<>();
@@ -80,8 +85,10 @@ public final class Survey {
         ManagerStateStore store = new ManagerStateStore(etcd, configPath, UnaryOperator.identity());
         restored = EtcdRestoreGuard.reason(store.cluster(), watcher.state().cluster());
         managed = store.managed();
+        Set<LoadBalancerId> ids = Sets.union(desired.balancers(), managed.keySet());
+        cordons = CordonWatch.once(balancers.clients(), desired, apis, ids);
         inParallel(
-                Sets.union(desired.balancers(), managed.keySet()).stream()
+                ids.stream()
                         .collect(Collectors.groupingBy(Lane::of, Collectors.toSet()))
                         .values(),
                 this::read);
@@ -189,6 +196,7 @@ public final class Survey {
                                     Optional.empty(),
                                     Set.of(),
                                     Set.of(),
+                                    Map.of(),
                                     Optional.empty(),
                                     observation.problem().map(Throwable::getMessage))));
         });
@@ -199,20 +207,18 @@ public final class Survey {
         DesiredMembers keys = desired.members(id);
         ChangeRules rules = planner.rules();
         String hold = rules.acceptReset() ? null : restored;
-        ManagedRecord record = managed.getOrDefault(id, ManagedRecord.first(actual, keys, rules, hold));
-        ChangePlan plan = record.plan(actual.complete(keys.members()), actual, keys, rules, hold);
+        LoadBalancerSnapshot state =
+                planner.assumed(snapshot(id, actual), Optional.ofNullable(managed.get(id)), keys, hold);
+        CordonRule rule = new CordonRule(state);
+        DesiredMembers effective = rule.effective(keys);
+        ChangePlan plan = planner.preview(state, keys, hold);
         Set<Member> overflow = id.kind() == LoadBalancerId.Kind.ROUTE53
                 ? RecordSetUpdate.fitting(plan.register(), actual.members(), plan.deregister())
                         .overflow()
                 : Set.of();
         Optional<Duration> ttl = planner.ttlToSet(actual, keys);
         raise(plan.isEmpty() && ttl.isEmpty() ? ExitCode.OK : SOMETHING);
-        Set<Member> waiting = planner.waiting(
-                LoadBalancerSnapshot.of(id, actual, record),
-                keys,
-                plan,
-                () -> healthForPlan(id, actual),
-                Instant.now());
+        Set<Member> waiting = planner.waiting(state, keys, plan, () -> healthForPlan(id, actual), Instant.now());
         ChangePlan possible = new ChangePlan(
                 Sets.difference(plan.register(), overflow),
                 Sets.difference(plan.deregister(), waiting),
@@ -224,13 +230,23 @@ public final class Survey {
                 id,
                 Optional.of(possible),
                 waiting,
-                record.kept(actual, keys, rules),
+                state.record().kept(actual, effective, rules),
+                Maps.toMap(
+                        rule.covered(effective), member -> rule.describe(member).orElseThrow()),
                 ttl,
                 problem.map(Throwable::getMessage)));
         problem.ifPresent(full -> {
             Log.of(id.toString()).error(full.getMessage(), "members", MemberNames.of(overflow));
             raise(full.exit());
         });
+    }
+
+    private LoadBalancerSnapshot snapshot(LoadBalancerId id, Observation observation) {
+        return LoadBalancerSnapshot.of(
+                id,
+                observation,
+                observation.known().isPresent() ? cordons.await(id) : BalancerCordons.UNKNOWN,
+                managed.getOrDefault(id, ManagedRecord.EMPTY));
     }
 
     /** Returns nothing if AWS denies the read, because no member waits then. Any other failure is a problem of the plan. */
@@ -257,13 +273,7 @@ public final class Survey {
             LoadBalancerId id = entry.getKey();
             Map<Member, MemberHealth> health =
                     entry.getValue().known().map(actual -> health(id, actual)).orElse(Map.of());
-            subjects.put(
-                    id,
-                    LoadBalancerView.of(
-                            LoadBalancerSnapshot.of(
-                                    id, entry.getValue(), managed.getOrDefault(id, ManagedRecord.EMPTY)),
-                            desired.members(id),
-                            health));
+            subjects.put(id, LoadBalancerView.of(snapshot(id, entry.getValue()), desired.members(id), health));
         });
         StatusTable table = new StatusTable(List.copyOf(subjects.values()));
         out.print(asJson ? table.json() : table.text());

@@ -9,6 +9,8 @@
  *   <li>The members from before the first key stay: {@code ManagedRecord}. Tested by {@code ExistingMembersTest}.
  *   <li>Replaced members stay until a successor is in service: {@code SuccessorRule}, {@code NewMembers}. Tested by
  *       {@code SuccessorRuleTest}, {@code ReplacedMembersTest}, {@code ReplacementCampaignTest}.
+ *   <li>A cordoned member is not registered, replaces nobody and is not forgotten: {@code CordonRule}, {@code CordonWatch}. Tested by
+ *       {@code CordonedMembersTest}, {@code CordonWatchTest}, {@code ReplacementCampaignTest}.
  *   <li>Which members leave a full load balancer, and when: {@code RoomRule}. Tested by {@code FullBalancerReconcilerTest}.
  *   <li>A read that may lag does not prove that a member is absent: {@code ReadLag}. Tested by
  *       {@code LoadBalancerReconcilerTest}.

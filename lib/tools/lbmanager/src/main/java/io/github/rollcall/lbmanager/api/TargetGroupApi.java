@@ -8,6 +8,7 @@ import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,5 +71,10 @@ final class TargetGroupApi implements LoadBalancerApi {
     @Override
     public LoadBalancer one(LoadBalancerId id, Set<Member> members) {
         return groups.get(id);
+    }
+
+    @Override
+    public Optional<String> vpc(LoadBalancerId id) {
+        return Optional.ofNullable(groups.get(id)).flatMap(TargetGroupClient::vpc);
     }
 }

@@ -15,10 +15,13 @@ import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.cordon.CordonWatch;
+import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.reconcile.Observation;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.TargetCheck;
 import io.github.rollcall.loadbalancer.internal.TargetChecks;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonCheck;
 import io.github.rollcall.membership.internal.Route53Permissions;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
@@ -123,6 +126,12 @@ public final class DaemonCheck {
         }
         Fact<AwsClients> account =
                 AwsChecks.account(list, aws, Fact.of(ids.get(0).region()));
+        KeyIndex index = stored.orElseThrow().keys();
+        CordonWatch cordons = CordonWatch.forCheck(aws, index, apis);
+        ids.stream()
+                .flatMap(id -> index.regionsOf(id).stream())
+                .distinct()
+                .forEach(region -> CordonCheck.ofRegion(list, account, Optional.of(region)));
         TargetChecks targets = new TargetChecks(list, account);
         Map<String, List<LoadBalancerId>> byRequestLimit = ids.stream()
                 .collect(Collectors.groupingBy(id -> id.kind() + id.region(), TreeMap::new, Collectors.toList()));
@@ -135,6 +144,7 @@ public final class DaemonCheck {
                     Uninterruptibles.sleepUninterruptibly(pause);
                     return members(
                             id,
+                            cordons,
                             stored.orElseThrow(),
                             actual -> addProbes(list, targets, id, stored.orElseThrow(), actual));
                 };
@@ -148,7 +158,8 @@ public final class DaemonCheck {
                 .ifPresent(name -> list.add("route53:GetChange", account, clients -> changeStatus(name)));
     }
 
-    private Finding members(LoadBalancerId id, StoredState state, Consumer<Set<Member>> addProbes) {
+    private Finding members(
+            LoadBalancerId id, CordonWatch cordons, StoredState state, Consumer<Set<Member>> addProbes) {
         LoadBalancerApi api = apis.of(id);
         Observation observation;
         try {
@@ -159,7 +170,7 @@ public final class DaemonCheck {
         }
         if (observation instanceof Observation.Members actual) {
             addProbes.accept(actual.members());
-            return FirstRunCheck.of(api, id, actual, state, rules);
+            return FirstRunCheck.of(api, id, actual, cordons.await(id), state, rules);
         }
         return state.keys().hasKeys(id)
                 ? BalancerChecks.missing(id)

@@ -1,16 +1,21 @@
 package io.github.rollcall.lbmanager.check;
 
+import com.google.common.collect.Sets;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.cordon.BalancerCordons;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.lbmanager.keys.ManagerRemedies;
+import io.github.rollcall.lbmanager.reconcile.CordonRule;
+import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot;
 import io.github.rollcall.lbmanager.reconcile.ManagedRecord;
 import io.github.rollcall.lbmanager.reconcile.MemberNames;
 import io.github.rollcall.lbmanager.reconcile.Observation;
+import io.github.rollcall.lbmanager.reconcile.Planner;
 import io.github.rollcall.lbmanager.reconcile.RecordSetUpdate;
 import io.github.rollcall.lbmanager.status.HealthOnDemand;
 import io.github.rollcall.loadbalancer.Member;
@@ -20,6 +25,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -30,21 +36,32 @@ final class FirstRunCheck {
     private FirstRunCheck() {}
 
     static Finding of(
-            LoadBalancerApi api, LoadBalancerId id, Observation.Members actual, StoredState state, ChangeRules rules) {
+            LoadBalancerApi api,
+            LoadBalancerId id,
+            Observation.Members actual,
+            BalancerCordons cordons,
+            StoredState state,
+            ChangeRules rules) {
         DesiredMembers keys = state.keys().members(id);
         String hold = rules.acceptReset() ? null : state.reset().orElse(null);
-        ManagedRecord record = state.managed().getOrDefault(id, ManagedRecord.first(actual, keys, rules, hold));
-        ChangePlan plan = record.plan(actual.complete(keys.members()), actual, keys, rules, hold);
+        Planner planner = new Planner(rules, Optional.empty());
+        LoadBalancerSnapshot assumed = planner.assumed(
+                LoadBalancerSnapshot.of(id, actual, cordons, ManagedRecord.EMPTY),
+                Optional.ofNullable(state.managed().get(id)),
+                keys,
+                hold);
+        ChangePlan plan = planner.preview(assumed, keys, hold);
+        // The removal of a cordoned address is intended, although the address has a key.
+        Set<Member> leaving = Sets.difference(plan.deregister(), new CordonRule(assumed).covered(keys));
         if (id.kind() == LoadBalancerId.Kind.ROUTE53
                 && !RecordSetUpdate.fitting(plan.register(), actual.members(), plan.deregister())
                         .overflow()
                         .isEmpty()) {
             return Finding.failed(Capacity.recordSetIsFull());
         }
-        if (!plan.deregister().isEmpty()) {
+        if (!leaving.isEmpty()) {
             return Finding.warning(
-                    "lbmanager would deregister " + withHealth(plan.deregister(), api, id, actual),
-                    ManagerRemedies.KEEP_MEMBERS);
+                    "lbmanager would deregister " + withHealth(leaving, api, id, actual), ManagerRemedies.KEEP_MEMBERS);
         }
         if (!plan.heldBack().isEmpty()) {
             return Finding.warning(
@@ -52,7 +69,8 @@ final class FirstRunCheck {
                             + plan.holdReason(),
                     ManagerRemedies.HELD_BACK);
         }
-        return Finding.ok("no member would be deregistered; members to register: "
+        return Finding.ok((plan.deregister().isEmpty() ? "no member" : "only cordoned members")
+                + " would be deregistered; members to register: "
                 + plan.register().size());
     }
 

@@ -1,5 +1,6 @@
 package io.github.rollcall.lbmanager.keys;
 
+import com.google.common.collect.ImmutableSet;
 import io.github.rollcall.etcd.KeyRevisions;
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.etcd.internal.ReportedKeys;
@@ -88,6 +89,9 @@ public final class KeyIndex {
         if (hasLease) {
             keys.revisions.noteLease(folder, name);
         }
+        if (id.kind() == LoadBalancerId.Kind.ROUTE53 && revision != PrefixWatcher.DELETED) {
+            keys.noteRegion(folder);
+        }
         if (id.kind() == LoadBalancerId.Kind.ROUTE53 && !text.startsWith(id + "/")) {
             int classStart = text.lastIndexOf('/', text.lastIndexOf('/') - 1) + 1;
             otherPrefixes.computeIfAbsent(id, absent -> new HashSet<>()).add(text.substring(0, classStart));
@@ -120,6 +124,15 @@ public final class KeyIndex {
     public synchronized List<String> prefixesOf(LoadBalancerId balancer) {
         return Stream.concat(Stream.of(balancer + "/"), otherPrefixes.getOrDefault(balancer, Set.of()).stream())
                 .toList();
+    }
+
+    /** Returns the regions of a load balancer's instances. For a domain name, these are the regions that its keys have named. */
+    public synchronized Set<String> regionsOf(LoadBalancerId balancer) {
+        if (balancer.kind() != LoadBalancerId.Kind.ROUTE53) {
+            return Set.of(balancer.region());
+        }
+        BalancerKeys keys = balancers.get(balancer);
+        return keys == null ? Set.of() : keys.regions;
     }
 
     /** Returns the members that these keys of one load balancer ask for. Malformed keys are skipped. */
@@ -191,7 +204,19 @@ public final class KeyIndex {
     /** The valid keys of one load balancer. Their meaning is computed on demand and kept until the next change. */
     private static final class BalancerKeys {
         private final KeyRevisions revisions = new KeyRevisions();
+        private Set<String> regions = Set.of();
         private @Nullable DesiredMembers members;
+
+        void noteRegion(String folder) {
+            int start = folder.indexOf('/') + 1;
+            String region = folder.substring(start, folder.indexOf('/', start));
+            if (!regions.contains(region)) {
+                regions = ImmutableSet.<String>builder()
+                        .addAll(regions)
+                        .add(region)
+                        .build();
+            }
+        }
 
         void update(String folder, String name, long revision) {
             members = null;

@@ -4,11 +4,13 @@ import com.google.common.collect.Sets;
 import io.github.rollcall.lbmanager.api.DnsApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.cordon.CordonSource;
 import io.github.rollcall.lbmanager.keys.DeletedKeys;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -31,7 +33,11 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class LoadBalancerReconciler {
+    /** The end of a read wakes the step earlier. This poll ends the wait for a read that hangs. */
+    private static final StepResult AWAIT_CORDONS = new StepResult.Later(Duration.ofMillis(500));
+
     private final KeyIndex keys;
+    private final CordonSource cordons;
     private final Function<LoadBalancerId, Set<Member>> awaited;
     private final Planner planner;
     private final Supplier<@Nullable String> hold;
@@ -48,6 +54,7 @@ public final class LoadBalancerReconciler {
      */
     public LoadBalancerReconciler(
             KeyIndex keys,
+            CordonSource cordons,
             Function<LoadBalancerId, Set<Member>> awaited,
             Planner planner,
             Supplier<@Nullable String> hold,
@@ -56,6 +63,7 @@ public final class LoadBalancerReconciler {
             ChangeHistory history,
             LongSupplier nanoTime) {
         this.keys = keys;
+        this.cordons = cordons;
         this.awaited = awaited;
         this.planner = planner;
         this.hold = hold;
@@ -65,6 +73,11 @@ public final class LoadBalancerReconciler {
         context = new StepApplier.Context(keys, awaited, planner.rules(), store, apis, dnsChanges, history, nanoTime);
     }
 
+    /** Starts to read the cordons of a load balancer whose members are about to be read. */
+    void prepare(LoadBalancerId id) {
+        cordons.prefetch(id);
+    }
+
     /**
      * Performs one step. It blocks while it waits for AWS and etcd.
      *
@@ -72,18 +85,31 @@ public final class LoadBalancerReconciler {
      */
     StepResult reconcile(LoadBalancerState state) {
         LoadBalancerId id = state.id();
-        if (state.snapshot().observation() instanceof Observation.Unread) {
+        if (state.takeDueRead()) {
+            prepare(id);
             state.readFinished(state.readStarted(), Observation.read(apis.apply(id), id));
         }
         state.stepStarted();
         KeyIndex.Reading reading = keys.read(id);
         state.keysRead(reading.desired());
+        LoadBalancerSnapshot snapshot = state.snapshot();
+        if (snapshot.observation().known().isEmpty()) {
+            return step(state, snapshot, reading);
+        }
+        return cordons.readSince(id, state.cordonsRequested(nanoTime.getAsLong()))
+                .map(read -> state.cordonsRead(read)
+                        .map(informed -> step(state, informed, reading))
+                        .orElseGet(StepResult.Continue::new))
+                .orElse(AWAIT_CORDONS);
+    }
+
+    private StepResult step(LoadBalancerState state, LoadBalancerSnapshot snapshot, KeyIndex.Reading reading) {
         DeletedKeys.Seen deleted = reading.deleted();
         Situation situation = new Situation(
-                state.snapshot(),
+                snapshot,
                 reading.desired(),
                 deleted.members(),
-                Sets.difference(deleted.leased(), awaited.apply(id)),
+                Sets.difference(deleted.leased(), awaited.apply(state.id())),
                 hold.get(),
                 new Health.Unread(),
                 Optional.empty(),

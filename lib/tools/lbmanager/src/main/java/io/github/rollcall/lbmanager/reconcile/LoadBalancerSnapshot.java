@@ -2,6 +2,7 @@ package io.github.rollcall.lbmanager.reconcile;
 
 import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.cordon.BalancerCordons;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The state of one load balancer at one moment. The planner, the status page and the metrics read only this immutable view.
  *
+ * @param cordons the cordons that the last step used
  * @param record etcd's record, which is empty if the load balancer is not managed
  * @param isRecordInDoubt etcd has not confirmed a change of the record, so its own record may differ
  * @param isHealthDue the members have been read since the last read of the new members' health
@@ -26,6 +28,7 @@ import org.jspecify.annotations.NullMarked;
 public record LoadBalancerSnapshot(
         LoadBalancerId id,
         Observation observation,
+        BalancerCordons cordons,
         Reliability reliability,
         Management management,
         ManagedRecord record,
@@ -64,11 +67,13 @@ public record LoadBalancerSnapshot(
         CONFIRMED_WITHOUT_KEYS
     }
 
-    /** Returns the state of a load balancer about which only an observation and a record are known. */
-    public static LoadBalancerSnapshot of(LoadBalancerId id, Observation observation, ManagedRecord record) {
+    /** Returns the state of a load balancer about which only an observation, the cordons and a record are known. */
+    public static LoadBalancerSnapshot of(
+            LoadBalancerId id, Observation observation, BalancerCordons cordons, ManagedRecord record) {
         return new LoadBalancerSnapshot(
                 id,
                 observation,
+                cordons,
                 Reliability.RELIABLE,
                 Management.UNMANAGED,
                 record,
@@ -87,7 +92,7 @@ public record LoadBalancerSnapshot(
 
     /** Returns the state of a load balancer about which only an observation is known. */
     public static LoadBalancerSnapshot of(LoadBalancerId id, Observation observation) {
-        return of(id, observation, ManagedRecord.EMPTY);
+        return of(id, observation, BalancerCordons.UNKNOWN, ManagedRecord.EMPTY);
     }
 
     /** Returns the state after the record has been written. */
@@ -95,6 +100,7 @@ public record LoadBalancerSnapshot(
         return new LoadBalancerSnapshot(
                 id,
                 observation,
+                cordons,
                 reliability,
                 isManaged() ? management : Management.MANAGED,
                 saved,

@@ -1,7 +1,9 @@
 package io.github.rollcall.lbmanager.reconcile;
 
+import com.google.common.collect.Sets;
 import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.cordon.BalancerCordons;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
@@ -11,6 +13,7 @@ import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +38,9 @@ public final class LoadBalancerState {
         /** The last step saw the current keys and observation, and left nothing to do. */
         IN_SYNC
     }
+
+    /** The first read of the members runs beside a read of the cordons, which may therefore have begun this much earlier. */
+    private static final Duration CONCURRENT_READ = Duration.ofSeconds(2);
 
     private final LoadBalancerId id;
     private final InstantSource clock;
@@ -64,6 +70,19 @@ public final class LoadBalancerState {
 
     private boolean hasUnwrittenRecord;
 
+    private BalancerCordons cordons = BalancerCordons.UNKNOWN;
+
+    /** How old the cordons may be at the next step. It is empty if the observation has made no new demand. */
+    private Optional<Duration> allowedCordonAge = Optional.of(CONCURRENT_READ);
+
+    /** Steps need a read of the cordons that began at this value of {@link System#nanoTime()} or later. */
+    private long cordonsNeededSince;
+
+    private boolean awaitsCordons;
+
+    /** A cordon has changed, so a script may have registered or deregistered members since the last read. */
+    private boolean isReadDue;
+
     /** When the deregistration of each member was sent. Entries are removed once AWS must show them. */
     private final Map<Member, Instant> deregistrations = new HashMap<>();
 
@@ -90,6 +109,7 @@ public final class LoadBalancerState {
         return new LoadBalancerSnapshot(
                 id,
                 observation,
+                cordons,
                 lag.reliability(),
                 ownership.management(),
                 ownership.record(),
@@ -137,10 +157,12 @@ public final class LoadBalancerState {
         observedAt = ticket.number();
         isHealthDue = !ownership.record().newMembers().members().isEmpty();
         forgetVisibleDeregistrations();
-        if (result instanceof Observation.Members) {
+        if (result instanceof Observation.Members read) {
+            boolean wasProvisional = lag.isProvisional();
             lag = result.equals(observation)
                     ? lag.afterSameRead(ticket.startedAt())
                     : lag.afterDifferentRead(ticket.startedAt());
+            noteAbsentMembers(read.members(), wasProvisional);
         }
         if (!result.equals(observation)) {
             observation = result;
@@ -149,6 +171,58 @@ public final class LoadBalancerState {
             // The old objects are kept, so the new ones are collected young.
             lastSuccess = clock.instant();
         }
+    }
+
+    /**
+     * A script may have deregistered an absent member, so the cordons are read again. A new cordon can be shown late, and an existing
+     * member is therefore forgotten only after a second read of both.
+     */
+    private void noteAbsentMembers(Set<Member> listed, boolean wasProvisional) {
+        Optional<Set<Member>> before = observation.known().map(Observation.Members::members);
+        Set<Member> absentExisting = Sets.difference(ownership.record().existing(), listed);
+        if (before.isEmpty()) {
+            allowedCordonAge = Optional.of(allowedCordonAge.orElse(CONCURRENT_READ));
+        } else if (!listed.containsAll(before.get()) || (wasProvisional && !absentExisting.isEmpty())) {
+            allowedCordonAge = Optional.of(Duration.ZERO);
+        }
+        if (!absentExisting.isEmpty()
+                && before.map(known -> !Collections.disjoint(known, absentExisting))
+                        .orElse(true)) {
+            lag = lag.afterPossibleChange(clock.instant());
+        }
+    }
+
+    /** Returns true if the members have to be read before the next step, and assumes that the caller reads them. */
+    synchronized boolean takeDueRead() {
+        boolean isDue = isReadDue || observation instanceof Observation.Unread;
+        isReadDue = false;
+        return isDue;
+    }
+
+    /** Records that a step waits for the cordons, and returns the earliest time at which their read may have begun. */
+    synchronized long cordonsRequested(long now) {
+        allowedCordonAge.ifPresent(age -> cordonsNeededSince = now - age.toNanos());
+        allowedCordonAge = Optional.empty();
+        awaitsCordons = true;
+        return cordonsNeededSince;
+    }
+
+    /** Returns the state for a step with these cordons, or nothing if the cordons or the members have to be read again. */
+    synchronized Optional<LoadBalancerSnapshot> cordonsRead(BalancerCordons read) {
+        awaitsCordons = false;
+        cordons = read;
+        return allowedCordonAge.isPresent() || isReadDue ? Optional.empty() : Optional.of(snapshot());
+    }
+
+    synchronized boolean awaitsCordons() {
+        return awaitsCordons;
+    }
+
+    /** The cordon of a member has begun or ended, and AWS may not show the script's changes yet. */
+    synchronized void cordonChanged() {
+        isReadDue = true;
+        lag = lag.afterPossibleChange(clock.instant());
+        progress = Progress.OUTDATED;
     }
 
     /** Records that the next step needs a reliable read, and returns the time until one is possible. */
@@ -196,6 +270,7 @@ public final class LoadBalancerState {
     synchronized void takenOver(Optional<ManagedRecord> record) {
         ownership = record.map(Ownership::of).orElse(Ownership.NONE);
         hasUnwrittenRecord = false;
+        cordons = BalancerCordons.UNKNOWN;
         refusals = Refusals.NONE;
         switchOver = Optional.empty();
         roomWait = new RoomWait.None();
@@ -233,6 +308,7 @@ public final class LoadBalancerState {
     /** A step begins. This must precede reading the keys and the snapshot for that step. */
     public synchronized void stepStarted() {
         lag = lag.atNextStep();
+        awaitsCordons = false;
         progress = Progress.CURRENT;
     }
 
@@ -332,6 +408,7 @@ public final class LoadBalancerState {
             lastSuccess = clock.instant();
             if (progress == Progress.CURRENT
                     && !lag.isAwaited()
+                    && ownership.record().cordoned().isEmpty()
                     && !desired.members().isEmpty()
                     && desired.stale().isEmpty()) {
                 progress = Progress.IN_SYNC;
@@ -355,6 +432,7 @@ public final class LoadBalancerState {
      */
     public synchronized int failed(RollcallException cause) {
         failures++;
+        awaitsCordons = false;
         assume(new Observation.Unread());
         if (isChanging) {
             isChanging = false;

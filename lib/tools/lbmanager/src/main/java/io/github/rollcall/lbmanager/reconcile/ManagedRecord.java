@@ -19,16 +19,20 @@ import org.jspecify.annotations.Nullable;
  * @param existing the members that were registered before the first key, and have not had a key since
  * @param retiring the members without a key that have waited for a new member, and have not left yet
  * @param newMembers the members that have not been seen in service since their registration
+ * @param cordoned the members with a key, and the existing members, that were last known to be out under a cordon
  */
 @NullMarked
-public record ManagedRecord(Set<Member> owned, Set<Member> existing, Set<Member> retiring, NewMembers newMembers) {
-    public static final ManagedRecord EMPTY = new ManagedRecord(Set.of(), Set.of(), Set.of(), NewMembers.NONE);
+public record ManagedRecord(
+        Set<Member> owned, Set<Member> existing, Set<Member> retiring, NewMembers newMembers, Set<Member> cordoned) {
+    public static final ManagedRecord EMPTY =
+            new ManagedRecord(Set.of(), Set.of(), Set.of(), NewMembers.NONE, Set.of());
 
     /** Copies the sets. */
     public ManagedRecord {
         owned = Set.copyOf(owned);
         existing = Set.copyOf(existing);
         retiring = Set.copyOf(retiring);
+        cordoned = Set.copyOf(cordoned);
     }
 
     /**
@@ -37,18 +41,23 @@ public record ManagedRecord(Set<Member> owned, Set<Member> existing, Set<Member>
      *
      * @param hold the reason why removals are suspended after a reset, or null
      */
-    public static ManagedRecord first(
+    static ManagedRecord first(
             Observation.Members actual, DesiredMembers keys, ChangeRules rules, @Nullable String hold) {
         return rules.policy() == ChangeRules.Policy.KEEP_EXISTING && hold == null && !rules.acceptReset()
-                ? new ManagedRecord(Set.of(), actual.members(), Set.of(), NewMembers.NONE).without(keyed(actual, keys))
+                ? new ManagedRecord(Set.of(), actual.members(), Set.of(), NewMembers.NONE, Set.of())
+                        .without(keyed(actual, keys))
                 : EMPTY;
     }
 
     /** Returns the registered members that stay although they have no key. */
     public Set<Member> kept(Observation.Members actual, DesiredMembers keys, ChangeRules rules) {
-        return rules.policy() == ChangeRules.Policy.KEEP_EXISTING && keys.memberClass() != MemberClass.SINGLE
+        return keepsExisting(keys, rules)
                 ? Set.copyOf(Sets.intersection(withoutKeyed(actual, keys).existing, actual.members()))
                 : Set.of();
+    }
+
+    static boolean keepsExisting(DesiredMembers keys, ChangeRules rules) {
+        return rules.policy() == ChangeRules.Policy.KEEP_EXISTING && keys.memberClass() != MemberClass.SINGLE;
     }
 
     /**
@@ -56,7 +65,7 @@ public record ManagedRecord(Set<Member> owned, Set<Member> existing, Set<Member>
      *
      * @param wanted the members of the keys, without those that cannot be registered
      */
-    public ChangePlan plan(
+    ChangePlan plan(
             Set<Member> wanted,
             Observation.Members actual,
             DesiredMembers keys,
@@ -80,13 +89,15 @@ public record ManagedRecord(Set<Member> owned, Set<Member> existing, Set<Member>
         return existing.isEmpty() && retiring.isEmpty() ? this : without(keyed(actual, keys));
     }
 
-    /** Forgets the members that are not registered. If such a member returns, another client has added it. */
+    /** Forgets the members that are neither registered nor cordoned. If such a member returns, another client has added it. */
     ManagedRecord withoutAbsent(Set<Member> registered, ChangeRules.Policy policy) {
+        Set<Member> known = Sets.union(registered, cordoned);
         return new ManagedRecord(
-                policy == ChangeRules.Policy.OWNED ? Sets.intersection(owned, registered) : owned,
-                Sets.intersection(existing, registered),
+                policy == ChangeRules.Policy.OWNED ? Sets.intersection(owned, known) : owned,
+                Sets.intersection(existing, known),
                 Sets.intersection(retiring, registered),
-                newMembers);
+                newMembers,
+                cordoned);
     }
 
     /** Forgets the existing and retiring members among these. */
@@ -96,7 +107,7 @@ public record ManagedRecord(Set<Member> owned, Set<Member> existing, Set<Member>
 
     /** Forgets the existing members among these. */
     ManagedRecord withoutExisting(Set<Member> members) {
-        return new ManagedRecord(owned, Sets.difference(existing, members), retiring, newMembers);
+        return new ManagedRecord(owned, Sets.difference(existing, members), retiring, newMembers, cordoned);
     }
 
     /** Forgets members that lbmanager has deregistered. */
@@ -105,15 +116,19 @@ public record ManagedRecord(Set<Member> owned, Set<Member> existing, Set<Member>
     }
 
     public ManagedRecord withNewMembers(NewMembers members) {
-        return new ManagedRecord(owned, existing, retiring, members);
+        return new ManagedRecord(owned, existing, retiring, members, cordoned);
     }
 
     public ManagedRecord withOwned(Set<Member> members) {
-        return new ManagedRecord(members, existing, retiring, newMembers);
+        return new ManagedRecord(members, existing, retiring, newMembers, cordoned);
     }
 
     ManagedRecord withRetiring(Set<Member> members) {
-        return new ManagedRecord(owned, existing, members, newMembers);
+        return new ManagedRecord(owned, existing, members, newMembers, cordoned);
+    }
+
+    ManagedRecord withCordoned(Set<Member> members) {
+        return new ManagedRecord(owned, existing, retiring, newMembers, members);
     }
 
     private static Set<Member> keyed(Observation.Members actual, DesiredMembers keys) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the next step for a load balancer. The choice is a pure function of its arguments. */
 @NullMarked
@@ -58,7 +59,7 @@ public final class Planner {
     private Step updateRecord(Situation situation) {
         LoadBalancerSnapshot state = situation.state();
         if (!state.isManaged()) {
-            ManagedRecord first = ManagedRecord.first(situation.actual(), situation.desired(), rules, situation.hold());
+            ManagedRecord first = firstRecord(situation);
             return new Step.Save(
                     first.withoutExisting(situation.actual().complete(situation.deleted())), new Step.Replan());
         }
@@ -73,20 +74,28 @@ public final class Planner {
         return write(situation, current, hasRead ? changeMembers(situation.with(current)) : new Step.Replan());
     }
 
+    private ManagedRecord firstRecord(Situation situation) {
+        DesiredMembers keys = situation.desired();
+        return ManagedRecord.first(situation.cordons().beforeFirstKey(keys), keys, rules, situation.hold());
+    }
+
     private ManagedRecord currentRecord(Situation situation) {
         Observation.Members actual = situation.actual();
         ManagedRecord current = situation
                 .record()
                 .withoutKeyed(actual, situation.desired())
-                .withoutExisting(actual.complete(situation.deleted()));
+                .withoutExisting(actual.complete(situation.deleted()))
+                .withCordoned(situation.cordons().toRecord(situation.desired(), rules));
         if (situation.state().reliability() == Reliability.RELIABLE) {
             current = current.withoutAbsent(actual.members(), rules.policy());
         }
         if (!removals.waitsForNewMembers(situation)) {
             return current.withNewMembers(NewMembers.NONE);
         }
-        Set<Member> wanted = situation.wanted();
+        Set<Member> wanted = situation.eligible();
+        // The script registers a member whose cordon has ended, and the member has to pass its health checks again.
         return current.withNewMembers(current.newMembers()
+                .with(Sets.intersection(situation.record().cordoned(), wanted), situation.now())
                 .among(wanted, actual, situation.now())
                 .after(situation.health(), wanted, situation.now()));
     }
@@ -97,7 +106,7 @@ public final class Planner {
             return new Step.UpdateTtl(ttl.get());
         }
         Refusals refusals = situation.state().refusals();
-        Set<Member> wanted = situation.wanted();
+        Set<Member> wanted = toRegister(situation);
         Set<Member> missing =
                 Set.copyOf(Sets.difference(wanted, situation.actual().members()));
         if (refusals.areDue(missing, situation.desired().revision(), situation.nanoTime())) {
@@ -112,10 +121,30 @@ public final class Planner {
         if (!plan.deregister().isEmpty()) {
             return removals.next(situation, plan);
         }
+        Set<Member> withdrawn = toWithdraw(situation);
+        if (!withdrawn.isEmpty()) {
+            return new Step.Withdraw(withdrawn);
+        }
         if (situation.state().isHealthDue() && situation.health() instanceof Health.Unread) {
             return new Step.ReadHealth(Step.Purpose.NEW_MEMBERS);
         }
         return new Step.Settle(plan, ending(situation, plan));
+    }
+
+    /** Returns the members that are registered if they are missing. */
+    private Set<Member> toRegister(Situation situation) {
+        return Sets.union(situation.eligible(), situation.cordons().toRestore(situation.desired(), rules));
+    }
+
+    private Set<Member> toWithdraw(Situation situation) {
+        if (situation.cordons().covered(situation.desired()).isEmpty()) {
+            return Set.of();
+        }
+        Observation.Members actual = situation.actual();
+        Set<Member> staying = Sets.union(
+                Sets.intersection(situation.wanted(), actual.members()),
+                situation.record().kept(actual, situation.desired(), rules));
+        return situation.cordons().toWithdraw(staying, rules, situation.hold());
     }
 
     /** The record precedes the registration. Otherwise a crash could leave a member that is neither owned nor new. */
@@ -139,14 +168,16 @@ public final class Planner {
 
     private static Step write(Situation situation, ManagedRecord record, Step then) {
         boolean isOnlyNote = !situation.state().isRecordInDoubt()
-                && record.withNewMembers(situation.record().newMembers()).equals(situation.record());
+                && record.withNewMembers(situation.record().newMembers())
+                        .withCordoned(situation.record().cordoned())
+                        .equals(situation.record());
         return isOnlyNote ? new Step.Note(record, then) : new Step.Save(record, then);
     }
 
     /** Adds first if everything fits. Otherwise it removes in the same change whatever the guards allow. */
     private RecordSetUpdate recordSetUpdate(Situation situation, Set<Member> missing) {
         Set<Member> actual = situation.actual().members();
-        Set<Member> wanted = situation.desired().members();
+        Set<Member> wanted = toRegister(situation);
         RecordSetUpdate addOnly = RecordSetUpdate.fitting(missing, actual, Set.of());
         if (addOnly.overflow().isEmpty()) {
             return addOnly;
@@ -198,6 +229,34 @@ public final class Planner {
                 ttl -> !desired.members().isEmpty() && !Set.of(ttl).containsAll(actual.ttls()));
     }
 
+    /** Returns the state of a load balancer for a command that only reads. Without a record in etcd, it has its first record. */
+    public LoadBalancerSnapshot assumed(
+            LoadBalancerSnapshot state, Optional<ManagedRecord> record, DesiredMembers keys, @Nullable String hold) {
+        return state.with(record.orElseGet(() -> firstRecord(previewed(state, keys, hold, Instant.EPOCH))));
+    }
+
+    /** Returns all changes that the steps would make, for a command that only reads. */
+    public ChangePlan preview(LoadBalancerSnapshot state, DesiredMembers keys, @Nullable String hold) {
+        Situation situation = previewed(state, keys, hold, Instant.EPOCH);
+        ChangePlan plan = situation.plan(toRegister(situation), rules, hold);
+        if (!situation.isDomainName()) {
+            return plan;
+        }
+        Observation.Members changed = situation.actual().after(plan.register(), plan.deregister());
+        Set<Member> withdrawn = toWithdraw(previewed(
+                LoadBalancerSnapshot.of(state.id(), changed, state.cordons(), state.record()),
+                keys,
+                hold,
+                Instant.EPOCH));
+        return new ChangePlan(
+                plan.register(), Sets.union(plan.deregister(), withdrawn), plan.heldBack(), plan.holdReason());
+    }
+
+    private static Situation previewed(
+            LoadBalancerSnapshot state, DesiredMembers keys, @Nullable String hold, Instant now) {
+        return new Situation(state, keys, Set.of(), Set.of(), hold, new Health.Unread(), Optional.empty(), 0, now);
+    }
+
     /**
      * Returns the members of a plan that are waiting for a new member. Nobody waits yet for a member that is not registered.
      *
@@ -209,10 +268,15 @@ public final class Planner {
             ChangePlan plan,
             Supplier<Collection<MemberHealth>> health,
             Instant now) {
-        Situation situation =
-                new Situation(state, keys, Set.of(), Set.of(), null, new Health.Unread(), Optional.empty(), 0, now);
+        Situation situation = previewed(state, keys, null, now);
+        Set<Member> irreplaceable = situation.irreplaceable(rules);
+        if (!irreplaceable.isEmpty()) {
+            ChangePlan withoutCordons =
+                    state.record().plan(situation.wanted(), situation.actual(), situation.desired(), rules, null);
+            return Sets.intersection(irreplaceable, withoutCordons.deregister());
+        }
         if (plan.deregister().isEmpty()
-                || plan.register().containsAll(situation.wanted())
+                || plan.register().containsAll(situation.eligible())
                 || !removals.waitsForNewMembers(situation)) {
             return Set.of();
         }

@@ -3,6 +3,7 @@ package io.github.rollcall.lbmanager.reconcile;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.RequestBudget;
+import io.github.rollcall.lbmanager.cordon.CordonWatch;
 import io.github.rollcall.lbmanager.keys.DeletedKeys;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
@@ -31,6 +32,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -42,7 +44,7 @@ import org.jspecify.annotations.NullMarked;
  * the watch has missed a change, all keys are read again.
  */
 @NullMarked
-public final class ReconcileLoop {
+public final class ReconcileLoop implements CordonWatch.Listener {
     /** The backoff for failures that an operator has to correct. Every resync retries them too. */
     private static final RetryPolicies REJECTED = new RetryPolicies(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
@@ -161,6 +163,7 @@ public final class ReconcileLoop {
         if (!awaitingSettled.isEmpty()
                 && reads.isIdle()
                 && reconciliations.isIdle()
+                && states.values().stream().noneMatch(state -> state.awaitsCordons() && !isReleased(state))
                 && snapshots().stream().allMatch(LoadBalancerSnapshot::isSettled)) {
             awaitingSettled.removeIf(waiter -> waiter.complete(null));
         }
@@ -174,15 +177,49 @@ public final class ReconcileLoop {
                 // The leader releases the load balancer, and its next first key may find these members as existing.
                 forgetDeletedKeys(id, desired.deletions().count());
             }
-            LoadBalancerSnapshot state = state(id).snapshot();
-            // While AWS throttles or is unreachable, a key does not shorten the backoff. A late switch-over is not such
-            // a failure.
-            boolean isBackingOff =
-                    state.failure().filter(RollcallException::isTransient).isPresent()
-                            && state.switchOver().isEmpty();
-            if (isActive() && !isBackingOff) {
+            if (isActive() && !isBackingOff(state(id).snapshot())) {
                 reconciliations.add(id);
             }
+        }
+    }
+
+    /** While AWS throttles or is unreachable, an event does not shorten the backoff. A late switch-over is not such a failure. */
+    private static boolean isBackingOff(LoadBalancerSnapshot state) {
+        return state.failure().filter(RollcallException::isTransient).isPresent()
+                && state.switchOver().isEmpty();
+    }
+
+    @Override
+    public List<LoadBalancerId> activeBalancers() {
+        return states.values().stream()
+                .filter(state -> isActive() && !isReleased(state))
+                .map(LoadBalancerState::id)
+                .toList();
+    }
+
+    @Override
+    public void cordonsRead(LoadBalancerId id, Set<String> changed) {
+        LoadBalancerState state = states.get(id);
+        if (state == null) {
+            return;
+        }
+        LoadBalancerSnapshot known = state.snapshot();
+        // A step that waits for its first cordons has only just read the members.
+        boolean isFirst = state.awaitsCordons() && !known.cordons().isComplete();
+        boolean isAffected = !changed.isEmpty()
+                && !isFirst
+                && known.observation().known().isPresent()
+                && Stream.of(
+                                desired.members(id).members(),
+                                known.record().existing(),
+                                known.record().cordoned())
+                        .flatMap(Set::stream)
+                        .anyMatch(member -> changed.contains(member.id()));
+        if (isAffected) {
+            state.cordonChanged();
+        }
+        if (state.awaitsCordons() || (isAffected && !isBackingOff(known))) {
+            reconciliations.add(id);
         }
     }
 
@@ -324,6 +361,7 @@ public final class ReconcileLoop {
             readOutages.remove(lane);
             return Optional.empty();
         }
+        pending.keySet().forEach(reconciler::prepare);
         OutageLog outage = readOutages.computeIfAbsent(lane, absent -> new OutageLog(Log.of(lane.name())));
         try {
             LoadBalancerApi api = apis.apply(pending.keySet().iterator().next());

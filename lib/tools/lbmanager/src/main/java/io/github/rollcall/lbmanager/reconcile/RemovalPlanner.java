@@ -74,7 +74,9 @@ final class RemovalPlanner {
         }
         RoomRule.Decision decision = RoomRule.decide(
                 old,
-                situation.actual().members(),
+                Sets.difference(
+                        situation.actual().members(),
+                        Sets.difference(situation.cordons().covered(situation.desired()), old)),
                 situation.health(),
                 situation.state().roomWait(),
                 situation.nanoTime());
@@ -107,7 +109,7 @@ final class RemovalPlanner {
     /** Returns the old members that wait for a new member. */
     Set<Member> staying(Situation situation, Set<Member> old, Health.Reported health) {
         if (switchesOver(situation)) {
-            return health.ready().containsAll(situation.wanted()) ? Set.of() : old;
+            return health.ready().containsAll(situation.eligible()) ? Set.of() : old;
         }
         return new SuccessorRule(rules.switchTimeout())
                 .staying(old, successors(situation), situation.record(), health, situation.now());
@@ -115,11 +117,11 @@ final class RemovalPlanner {
 
     private static Set<Member> successors(Situation situation) {
         return Sets.difference(
-                situation.wanted(), situation.state().refusals().reasons().keySet());
+                situation.eligible(), situation.state().refusals().reasons().keySet());
     }
 
     private Step switchOver(Situation situation, ChangePlan plan, Set<Member> staying) {
-        SwitchOver pending = waitFor(situation, situation.wanted().iterator().next());
+        SwitchOver pending = waitFor(situation, situation.eligible().iterator().next());
         if (!staying.isEmpty()) {
             return await(situation, pending, plan, rules.switchTimeout());
         }

@@ -1,10 +1,12 @@
 package io.github.rollcall.lbmanager.reconcile;
 
+import com.google.common.collect.Sets;
 import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.MemberClass;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that a step depends on.
  *
+ * @param desired the keys that apply in spite of the cordons
  * @param deleted the members whose keys this process has seen deleted
  * @param stopping the members whose deleted keys had a lease, and are not expected to return
  * @param hold the reason why removals are suspended in all load balancers, or null
@@ -32,6 +35,10 @@ record Situation(
         Optional<SwitchOver> polled,
         long nanoTime,
         Instant now) {
+
+    Situation {
+        desired = new CordonRule(state).effective(desired);
+    }
 
     Situation with(Health read) {
         return new Situation(state, desired, deleted, stopping, hold, read, polled, nanoTime, now);
@@ -67,8 +74,38 @@ record Situation(
         return actual().complete(desired.members());
     }
 
-    /** Plans the changes that would leave these members, within the guards. */
+    CordonRule cordons() {
+        return new CordonRule(state);
+    }
+
+    /** Returns the members of the keys that no cordon keeps out. */
+    Set<Member> eligible() {
+        Set<Member> covered = cordons().covered(desired);
+        return covered.isEmpty() ? wanted() : Set.copyOf(Sets.difference(wanted(), covered));
+    }
+
+    /** Returns the members without a key that stay, because a cordon covers every member that could replace them. */
+    Set<Member> irreplaceable(ChangeRules rules) {
+        boolean isSingle = desired.memberClass() == MemberClass.SINGLE;
+        if (!cordons().coversAll(desired) || (!isSingle && rules.switchTimeout() == null)) {
+            return Set.of();
+        }
+        Set<Member> withoutKey = Sets.difference(actual().members(), wanted());
+        return isSingle ? withoutKey : Sets.difference(withoutKey, actual().complete(stopping));
+    }
+
+    /** Plans the changes that would leave these members, within the guards. A covered member counts as absent, and is left alone. */
     ChangePlan plan(Set<Member> staying, ChangeRules rules, @Nullable String holdReason) {
-        return record().plan(staying, actual(), desired, rules, holdReason);
+        Set<Member> covered = cordons().covered(desired);
+        if (covered.isEmpty()) {
+            return record().plan(staying, actual(), desired, rules, holdReason);
+        }
+        Set<Member> out = Sets.intersection(covered, Sets.union(wanted(), record().kept(actual(), desired, rules)));
+        return record().plan(
+                        Sets.difference(Sets.union(staying, irreplaceable(rules)), out),
+                        actual().after(Set.of(), out),
+                        desired,
+                        rules,
+                        holdReason);
     }
 }

@@ -31,7 +31,7 @@ sealed interface Step {
     record Save(ManagedRecord record, Step then) implements Step {}
 
     /**
-     * Writes a record in which only the new members have changed, and then performs another step. A failure does not prevent that
+     * Writes a record in which only the new or the cordoned members have changed, and then performs another step. A failure does not prevent that
      * step, because members must also be registered while etcd is unreachable.
      */
     record Note(ManagedRecord record, Step then) implements Step {}
@@ -62,6 +62,9 @@ sealed interface Step {
 
     /** Deregisters these members. */
     record Deregister(Set<Member> members) implements Action {}
+
+    /** Removes cordoned addresses from a domain name, although they have keys or are from before the first key. */
+    record Withdraw(Set<Member> addresses) implements Action {}
 
     /** Deregisters the old members of a full load balancer that {@link RoomRule} has chosen. */
     record MakeRoom(RoomRule.Decision decision) implements Action {}

@@ -76,6 +76,7 @@ final class StepApplier {
             case Step.Register(Set<Member> members) -> register(members);
             case Step.UpdateRecords(RecordSetUpdate update) -> updateRecords(update);
             case Step.Deregister(Set<Member> members) -> deregister(members);
+            case Step.Withdraw(Set<Member> addresses) -> withdraw(addresses);
             case Step.MakeRoom(RoomRule.Decision decision) -> makeRoom(decision);
             case Step.AwaitRoom(RoomWait next, Step.Poll poll) -> {
                 state.roomWaitChanged(next);
@@ -95,6 +96,7 @@ final class StepApplier {
         state.recordChangeStarted(record);
         context.store().save(id, record);
         state.recorded(record);
+        logCordons(before.record(), record);
         Set<Member> kept = before.isManaged() ? Set.of() : record.kept(situation.actual(), desired, context.rules());
         if (!kept.isEmpty()) {
             state.log().info("keeping the members from before the first key", "members", MemberNames.of(kept));
@@ -112,12 +114,19 @@ final class StepApplier {
 
     /** If the write fails, this replica still uses the record, and writes it again when the load balancer settles. */
     void note(ManagedRecord record) {
+        logCordons(state.snapshot().record(), record);
         try {
             context.store().save(id, record);
             state.recorded(record);
         } catch (RollcallException e) {
-            state.log().debug("cannot record the new members in etcd: " + e.getMessage());
+            state.log().debug("cannot record the new or cordoned members in etcd: " + e.getMessage());
             state.recordedOnlyHere(record);
+        }
+    }
+
+    private void logCordons(ManagedRecord before, ManagedRecord after) {
+        for (Member member : Sets.difference(after.cordoned(), before.cordoned())) {
+            situation.cordons().describe(member).ifPresent(cordon -> state.log().info(cordon, "member", member));
         }
     }
 
@@ -161,6 +170,16 @@ final class StepApplier {
         }
         RollcallException full = Capacity.recordSetIsFull();
         recordRefusals(Maps.toMap(update.overflow(), _ -> full));
+        return CONTINUE;
+    }
+
+    /** An address without a key is added again only if etcd's record names it as cordoned. */
+    private StepResult withdraw(Set<Member> addresses) {
+        if (state.hasUnwrittenRecord()) {
+            save(state.snapshot().record());
+        }
+        var _ = remove(addresses);
+        recordChange(Set.of(), addresses);
         return CONTINUE;
     }
 
@@ -277,8 +296,8 @@ final class StepApplier {
         context.keys()
                 .prefixesOf(id)
                 .forEach(prefix -> current.putAll(context.store().readKeys(prefix)));
-        return Set.copyOf(Sets.difference(
-                members, actual.complete(KeyIndex.membersIn(current).members())));
+        DesiredMembers keys = situation.cordons().effective(KeyIndex.membersIn(current));
+        return Set.copyOf(Sets.difference(members, actual.complete(keys.members())));
     }
 
     /** Returns the members that AWS refuses to deregister. */

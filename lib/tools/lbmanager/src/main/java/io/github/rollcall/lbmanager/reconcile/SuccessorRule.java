@@ -32,7 +32,7 @@ record SuccessorRule(Duration timeout) {
      * Returns the members that stay.
      *
      * @param leaving the members without a key, except those whose keys had a lease
-     * @param successors the members that have a key, and that AWS has not refused
+     * @param successors the members that have a key, and that are neither refused by AWS nor cordoned
      * @param record the record, which already reflects this health
      */
     Set<Member> staying(

@@ -56,9 +56,14 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
     private static final Gson GSON = new Gson();
     private static final Duration REMOVAL_RECORD_TTL = Duration.ofMinutes(15);
 
-    /** @param newSince the Unix time of each new member's registration, in milliseconds. Format version 8 has no such field. */
+    /**
+     * The value of a key below {@code managed/}.
+     *
+     * @param newSince the Unix time of each new member's registration, in milliseconds. Format version 8 has no such field.
+     * @param cordoned is absent if no member is cordoned
+     */
     private record Managed(
-            List<String> owned, @SerializedName("new") Map<String, Long> newSince) {}
+            List<String> owned, @SerializedName("new") Map<String, Long> newSince, List<String> cordoned) {}
 
     private record Listed(List<String> members) {}
 
@@ -94,7 +99,8 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
             }
             String name = key.substring(prefix.length());
             try {
-                Managed stored = value.isEmpty() ? new Managed(List.of(), null) : GSON.fromJson(value, Managed.class);
+                Managed stored =
+                        value.isEmpty() ? new Managed(List.of(), null, null) : GSON.fromJson(value, Managed.class);
                 Set<Member> retiring = listed(values, "retiring/", name);
                 all.put(
                         LoadBalancerId.of(BalancerKey.parse(name + "/multiple")),
@@ -102,7 +108,8 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
                                 members(name, stored.owned()),
                                 listed(values, "existing/", name),
                                 retiring,
-                                newMembers(name, stored, retiring)));
+                                newMembers(name, stored, retiring),
+                                stored.cordoned() == null ? Set.of() : members(name, stored.cordoned())));
             } catch (IllegalArgumentException | JsonParseException | NullPointerException e) {
                 Log.of("etcd").warn("ignoring unknown key", "key", key);
             }
@@ -151,8 +158,9 @@ public final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard
     public void save(LoadBalancerId balancer, ManagedRecord record) {
         Map<String, Long> newSince = new TreeMap<>();
         record.newMembers().since().forEach((member, time) -> newSince.put(member.toString(), time.toEpochMilli()));
+        List<String> cordoned = record.cordoned().isEmpty() ? null : names(record.cordoned());
         EtcdTransaction save = etcd.transaction()
-                .put(key("managed/", balancer), GSON.toJson(new Managed(names(record.owned()), newSince)));
+                .put(key("managed/", balancer), GSON.toJson(new Managed(names(record.owned()), newSince, cordoned)));
         saveList(save, key("existing/", balancer), record.existing());
         saveList(save, key("retiring/", balancer), record.retiring());
         write(save);

@@ -1,6 +1,7 @@
 package io.github.rollcall.lbmanager.status;
 
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
+import io.github.rollcall.lbmanager.reconcile.CordonRule;
 import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot;
 import io.github.rollcall.lbmanager.reconcile.Observation;
 import io.github.rollcall.loadbalancer.Member;
@@ -31,7 +32,11 @@ public final class LoadBalancerView {
 
     private LoadBalancerView() {}
 
-    public static Status.Subject of(LoadBalancerSnapshot state, DesiredMembers keys, Map<Member, MemberHealth> health) {
+    public static Status.Subject of(
+            LoadBalancerSnapshot state, DesiredMembers written, Map<Member, MemberHealth> health) {
+        CordonRule cordons = new CordonRule(state);
+        DesiredMembers keys = cordons.effective(written);
+        Set<Member> covered = cordons.covered(keys);
         Optional<Observation.Members> actual = state.observation().known();
         Set<Member> desired =
                 actual.map(known -> known.complete(keys.members())).orElse(keys.members());
@@ -39,7 +44,7 @@ public final class LoadBalancerView {
         Set<Member> existing = keys.memberClass() == MemberClass.SINGLE
                 ? Set.of()
                 : state.record().existing();
-        List<Status.Member> members = Stream.of(desired, registered, health.keySet())
+        List<Status.Member> members = Stream.of(desired, registered, covered, health.keySet())
                 .flatMap(Set::stream)
                 .distinct()
                 .sorted(Comparator.comparing(Member::toString))
@@ -47,7 +52,8 @@ public final class LoadBalancerView {
                 .toList();
         String summary =
                 (keys.members().isEmpty() ? NO_KEYS : keys.memberClass().word()) + ", " + desired.size() + " desired, "
-                        + (actual.isPresent() ? registered.size() + " registered" : MEMBERS_UNKNOWN);
+                        + (actual.isPresent() ? registered.size() + " registered" : MEMBERS_UNKNOWN)
+                        + (covered.isEmpty() ? "" : ", " + covered.size() + " " + CordonRule.CORDONED);
         Optional<RollcallException> problem = state.problem();
         return new Status.Subject(
                 state.id().toString(),
@@ -70,8 +76,11 @@ public final class LoadBalancerView {
                 state.observation().known().map(known -> known.members().contains(member));
         RollcallException refusal = state.refusals().reasons().get(member);
         String reason = health == null ? "" : health.description();
+        Optional<String> cordon = new CordonRule(state).describe(member);
         if (state.plan().heldBack().contains(member)) {
             reason = "held back: " + state.plan().holdReason();
+        } else if (cordon.isPresent()) {
+            reason = cordon.get();
         } else if (refusal != null && !isRegistered.orElse(false)) {
             reason = refusal.getMessage();
         } else if (isExisting) {
@@ -80,13 +89,13 @@ public final class LoadBalancerView {
             reason = "stays until a new member is in service";
         }
         boolean isHealthy = !isDesired || health == null || health.state() == MemberHealth.State.IN_SERVICE;
+        boolean isOk = (cordon.isPresent() && (isDesired || isExisting))
+                || ((isExisting || isRegistered.orElse(isDesired) == isDesired) && isHealthy);
         return new Status.Member(
                 member.toString(),
                 isDesired,
                 isRegistered.orElse(null),
-                (isExisting || isRegistered.orElse(isDesired) == isDesired) && isHealthy
-                        ? Status.Level.OK
-                        : Status.Level.WARNING,
+                isOk ? Status.Level.OK : Status.Level.WARNING,
                 health == null ? "" : health.state().words(),
                 reason);
     }

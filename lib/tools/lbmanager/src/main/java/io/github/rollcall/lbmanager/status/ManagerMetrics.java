@@ -1,12 +1,17 @@
 package io.github.rollcall.lbmanager.status;
 
+import com.google.common.collect.Sets;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.etcd.PrefixWatcher;
+import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
+import io.github.rollcall.lbmanager.reconcile.CordonRule;
 import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot;
 import io.github.rollcall.lbmanager.reconcile.ReconcileLoop;
+import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.process.Metrics;
 import java.time.Instant;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** Defines lbmanager's Prometheus metrics. A scrape makes no request to AWS or etcd. */
@@ -52,8 +57,19 @@ public final class ManagerMetrics {
         metrics.awsCalls(aws.calls());
     }
 
+    /** A member that is out under a cordon is not desired, so that it causes no difference from the registered members. */
     private int desiredMembers(LoadBalancerSnapshot state) {
-        return desired.members(state.id()).members().size();
+        CordonRule cordons = new CordonRule(state);
+        DesiredMembers keys = cordons.effective(desired.members(state.id()));
+        Set<Member> covered = cordons.covered(keys);
+        int out = state.observation()
+                .known()
+                .filter(_ -> !covered.isEmpty())
+                .map(actual -> Sets.difference(
+                                Sets.intersection(covered, actual.complete(keys.members())), actual.members())
+                        .size())
+                .orElse(0);
+        return keys.members().size() - out;
     }
 
     private static int actualMembers(LoadBalancerSnapshot state) {

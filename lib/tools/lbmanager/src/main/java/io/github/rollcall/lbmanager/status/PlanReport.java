@@ -11,8 +11,10 @@ import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.internal.PrintableJson;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -21,6 +23,7 @@ import org.jspecify.annotations.NullMarked;
  * @param changes empty if the members could not be read
  * @param waiting the members that are deregistered when a new member is in service
  * @param existing the members that stay without a key
+ * @param cordoned describes the cordon of each covered member
  * @param ttl the TTL that would be set
  */
 @NullMarked
@@ -29,6 +32,7 @@ public record PlanReport(
         Optional<ChangePlan> changes,
         Set<Member> waiting,
         Set<Member> existing,
+        Map<Member, String> cordoned,
         Optional<Duration> ttl,
         Optional<String> problem) {
     /** Returns one line for each kind of change. The problem is left to the log. */
@@ -40,6 +44,10 @@ public record PlanReport(
                         + line("keep", existing, ": " + LoadBalancerView.EXISTING))
                 .orElse("");
         return members
+                + cordoned.keySet().stream()
+                        .map(member -> line("cordon", Set.of(member), ": " + cordoned.get(member)))
+                        .sorted()
+                        .collect(Collectors.joining())
                 + ttl.map(value -> id + ": set TTL " + Durations.format(value) + "\n")
                         .orElse("");
     }
@@ -72,6 +80,9 @@ public record PlanReport(
             }
             if (!existing.isEmpty()) {
                 object.add("existing", names(existing));
+            }
+            if (!cordoned.isEmpty()) {
+                object.add("cordoned", names(cordoned.keySet()));
             }
             object.add("heldBack", names(plan.heldBack()));
             object.addProperty("holdReason", plan.holdReason());

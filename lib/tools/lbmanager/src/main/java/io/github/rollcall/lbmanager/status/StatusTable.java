@@ -1,7 +1,9 @@
 package io.github.rollcall.lbmanager.status;
 
+import com.google.common.base.Strings;
 import com.google.gson.GsonBuilder;
 import com.google.gson.annotations.SerializedName;
+import io.github.rollcall.lbmanager.reconcile.CordonRule;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.TextTable;
 import io.github.rollcall.tool.internal.PrintableJson;
@@ -28,6 +30,7 @@ public final class StatusTable {
      * One member.
      *
      * @param refused the reason why AWS does not register the member. Only a running daemon knows it.
+     * @param cordon the owner and the reason of the cordon that covers the member
      */
     private record Row(
             String member,
@@ -35,7 +38,8 @@ public final class StatusTable {
             @Nullable Boolean registered,
             @Nullable String health,
             @Nullable String description,
-            @Nullable String refused) {}
+            @Nullable String refused,
+            @Nullable String cordon) {}
 
     private final List<Section> sections;
 
@@ -62,11 +66,22 @@ public final class StatusTable {
     }
 
     private static Row row(Status.Member member) {
+        if (member.why().startsWith(CordonRule.CORDONED)) {
+            String health = Strings.emptyToNull(member.health());
+            return new Row(
+                    member.name(),
+                    member.wanted(),
+                    member.present(),
+                    health,
+                    health == null ? null : "",
+                    null,
+                    member.why());
+        }
         if (!member.health().isEmpty()) {
-            return new Row(member.name(), member.wanted(), member.present(), member.health(), member.why(), null);
+            return new Row(member.name(), member.wanted(), member.present(), member.health(), member.why(), null, null);
         }
         String refused = member.wanted() && !member.why().isEmpty() ? member.why() : null;
-        return new Row(member.name(), member.wanted(), member.present(), null, null, refused);
+        return new Row(member.name(), member.wanted(), member.present(), null, null, refused, null);
     }
 
     public String json() {
@@ -96,7 +111,7 @@ public final class StatusTable {
                         row.member(),
                         word(row.desired()),
                         word(row.registered()),
-                        health);
+                        health + Objects.requireNonNullElse(row.cordon(), ""));
             }
         }
         return table.toString();
