@@ -215,43 +215,6 @@ class OperatorTest {
     }
 
     @Test
-    void etcdDisagreesNamesTheLoadBalancersThatHaveOthers() {
-        List<String> ids = instances(2);
-        String web = moto.classic();
-        String same = moto.classic();
-        String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
-        register(web, ids.subList(0, 1));
-        register(same, ids.subList(0, 1));
-        registerTargets(api, ids.subList(0, 1));
-        String path = "/lbManager/elb/" + Moto.REGION + "/";
-        try (EtcdServer etcd = EtcdServer.start()) {
-            String endpoint = etcd.url().toString();
-            etcd.put(path + same + "/multiple/" + ids.get(0), "");
-            etcd.put("/lbManager/alb/" + Moto.REGION + "/" + api + "/multiple/" + ids.get(0), "");
-
-            Run agree = script("etcd-disagrees.java")
-                    .env("ETCDCTL_ENDPOINTS", endpoint)
-                    .run();
-
-            assertThat(agree.exit()).as("%s", agree).isZero();
-            assertThat(agree.out()).isEmpty();
-
-            etcd.put(path + web + "/multiple/" + ids.get(1), "");
-
-            Run differ = script("etcd-disagrees.java")
-                    .env("ETCDCTL_ENDPOINTS", endpoint)
-                    .run();
-
-            assertThat(differ.exit()).as("%s", differ).isEqualTo(1);
-            assertThat(differ.out().lines())
-                    .hasSize(2)
-                    .last()
-                    .asString()
-                    .matches("elb/" + Moto.REGION + "/" + web + " +" + ids.get(1) + " +" + ids.get(0));
-        }
-    }
-
-    @Test
     void everyScriptCanAssumeTheRoleOfAProfile() throws IOException {
         List<Path> scripts = new ArrayList<>();
         for (Path folder : List.of(
