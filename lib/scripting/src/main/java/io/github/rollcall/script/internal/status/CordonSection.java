@@ -5,11 +5,13 @@ import static io.github.rollcall.script.internal.status.StatusSection.count;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.github.rollcall.clustercron.history.JobReport;
+import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.script.internal.status.RegionView.Row;
 import io.github.rollcall.script.internal.status.StatusSection.Remark;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -98,19 +100,20 @@ final class CordonSection {
 
     /** A container can return on another port. A load balancer that was deleted or is not selected does not count. */
     private static boolean hasReturned(RegionView region, InstanceCordons host, Cordon cordon) {
-        return cordon.members().stream()
-                .map(Cordon.Removed::placement)
-                .filter(placement -> region.hasRead(placement.balancer()))
-                .allMatch(placement -> isInService(region.rowsOf(host.id()), placement));
+        List<Placement> serving = new ArrayList<>(region.rowsOf(host.id()).stream()
+                .filter(Row::isServing)
+                .map(row -> withoutPort(row.placement()))
+                .toList());
+        for (Cordon.Removed member : cordon.members()) {
+            if (region.hasRead(member.placement().balancer()) && !serving.remove(withoutPort(member.placement()))) {
+                return false;
+            }
+        }
+        return true;
     }
 
-    private static boolean isInService(List<Row> ofHost, Placement placement) {
-        List<Row> anyPort = ofHost.stream()
-                .filter(row -> row.balancer().name().equals(placement.balancer()))
-                .filter(row ->
-                        row.health().member().id().equals(placement.member().id()))
-                .toList();
-        return anyPort.stream().anyMatch(Row::isServing);
+    private static Placement withoutPort(Placement placement) {
+        return new Placement(placement.balancer(), new Member(placement.member().id(), null));
     }
 
     private static JsonObject json(RegionView region, InstanceCordons host, Cordon cordon) {
