@@ -12,7 +12,7 @@
 
   <artifactId>rollcall-scripting</artifactId>
   <name>Rollcall scripting</name>
-  <description>The entry point for operators' scripts, and the shell.</description>
+  <description>The command rollcall, the entry point for operators' scripts, and the shell.</description>
 
   <dependencies>
     <dependency>

@@ -46,7 +46,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 @NullMarked
 class BundleJobs {
     private static final List<String> TOOLS =
-            List.of("clustercron", "elb-presence", "etcd-aws-cluster", "etcd-presence", "lbmanager");
+            List.of("clustercron", "elb-presence", "etcd-aws-cluster", "etcd-presence", "lbmanager", "rollcall");
 
     private final Moto moto = Moto.shared();
     private final TlsFront aws = TlsFront.before(moto.url());
@@ -61,7 +61,8 @@ class BundleJobs {
             "clustercron", this::runOncePerSlot,
             "elb-presence", this::registerAndDeregister,
             "etcd-aws-cluster", this::createClusterAndBackUp,
-            "lbmanager", this::followKey);
+            "lbmanager", this::followKey,
+            "rollcall", this::showStatus);
 
     BundleJobs(Path folder) {
         this.folder = folder;
@@ -144,6 +145,15 @@ class BundleJobs {
             awaitMember(web, run);
             stop(run);
         }
+    }
+
+    /** The empty store is a problem, so the exit code is 2. */
+    private void showStatus(ToolRunner tool) {
+        String web = moto.classic();
+        moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(id)));
+        Run run = aws.serving(withEtcd(tool.args("status", web, "--store", "s3://" + newBucket()))).run();
+        require(run.exit() == 2 && run.out().contains("1 of 1 member in service"), "the status is wrong: " + run);
+        require(!run.out().contains("not read"), "a subject was not read: " + run);
     }
 
     private void createClusterAndBackUp(ToolRunner tool) {

@@ -7,7 +7,7 @@ folder=$2
 cd /
 
 list_files() {
-  for name in clustercron elb-presence etcd-aws-cluster etcd-in-group etcd-leave etcd-presence etcd-watch lbmanager server-with-presence; do
+  for name in clustercron elb-presence etcd-aws-cluster etcd-in-group etcd-leave etcd-presence etcd-watch lbmanager rollcall server-with-presence; do
     for file in usr/local/bin/"$name" etc/systemd/system/"$name"*.service etc/systemd/system/"$name"@.timer etc/default/"$name"* \
       usr/local/libexec/rollcall/"$name"/*; do
       if [ -f "$file" ] || [ -L "$file" ]; then printf '%s\n' "$file"; fi

@@ -3,6 +3,7 @@ package io.github.rollcall.aws;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.github.tomakehurst.wiremock.http.Fault;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.script.Rollcall;
 import io.github.rollcall.tool.Durations;
@@ -190,7 +191,8 @@ class ProfileOptionTest extends SignInScene {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ElbPresence", "EtcdPresence", "EtcdAwsCluster", "ClusterCron", "LbManager"})
+    @ValueSource(
+            strings = {"ElbPresence", "EtcdPresence", "EtcdAwsCluster", "ClusterCron", "LbManager", "RollcallCommand"})
     void everyToolHasTheOptionWhereItHasARegion(String script) {
         CommandLine tool = new CommandLine(InProcess.tool(script));
         List<CommandLine> commands = tool.getSubcommands().isEmpty()

@@ -29,6 +29,7 @@ class InterfacesTest {
             "etcd-presence", "EtcdPresence",
             "etcd-aws-cluster", "EtcdAwsCluster",
             "clustercron", "ClusterCron",
+            "rollcall", "RollcallCommand",
             "install", "Install",
             "publish", "Publish");
 

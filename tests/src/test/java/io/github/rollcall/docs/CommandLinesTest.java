@@ -68,7 +68,8 @@ class CommandLinesTest {
     @ParameterizedTest
     @MethodSource("pages")
     void everyOptionInABlockIsOneOfItsTool(Page page) {
-        Pattern command = Pattern.compile("(?:^|[ /])((?<!apt-get |dnf )install|" + String.join("|", TOOLS) + ") (.*)");
+        Pattern command = Pattern.compile(
+                "(?:^|[ /])((?<!apt-get |dnf )install|(?<=^|^\\$ )rollcall|" + String.join("|", TOOLS) + ") (.*)");
         List<String> unknown = new ArrayList<>();
         for (String line : String.join("", page.blocks()).lines().toList()) {
             if (line.matches("docker build.*|[ -]*sh /run/install\\.sh .*")

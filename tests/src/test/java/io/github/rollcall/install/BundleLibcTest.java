@@ -28,7 +28,7 @@ class BundleLibcTest {
         assertThat(unpack.exit()).as("%s", unpack).isZero();
         Map<String, Integer> needed = new TreeMap<>(RequiredLibc.minorVersions(folder));
         // The other bundles have the same runtime, but their own jars.
-        for (Path jar : Stream.of("ClusterCron", "EtcdAwsCluster", "EtcdPresence", "LbManager")
+        for (Path jar : Stream.of("ClusterCron", "EtcdAwsCluster", "EtcdPresence", "LbManager", "RollcallCommand")
                 .flatMap(script -> ToolRunner.classPath(script).stream())
                 .distinct()
                 .toList()) {

@@ -160,7 +160,8 @@ class CommandEnvironmentTest {
     /** Plain JBang starts the JVM with the script's options and the unchanged environment. */
     @Test
     void withoutALauncherAnotherCollectorDoesNotStopATool() {
-        for (String script : List.of("ClusterCron", "ElbPresence", "EtcdAwsCluster", "EtcdPresence", "LbManager")) {
+        for (String script : List.of(
+                "ClusterCron", "ElbPresence", "EtcdAwsCluster", "EtcdPresence", "LbManager", "RollcallCommand")) {
             Run run = ToolRunner.withoutJbang(script)
                     .env("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC -Xms2g")
                     .args("--version")

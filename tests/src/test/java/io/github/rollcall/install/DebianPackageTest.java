@@ -72,7 +72,8 @@ class DebianPackageTest {
         "elb-presence, load balancers",
         "etcd-aws-cluster, Auto Scaling group",
         "etcd-presence, Docker containers",
-        "lbmanager, keys in etcd"
+        "lbmanager, keys in etcd",
+        "rollcall, fleet"
     })
     void eachPackageIsDescribedAndInventsNoContact(String tool, String subject) throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "this is no Debian");

@@ -79,6 +79,20 @@ class InstallerScriptTest {
                 .containsExactly("nginx", "cronie", "docker", "java-25-amazon-corretto-devel", "spal-release", "etcd");
     }
 
+    @Test
+    void theBundleOfRollcallDoesNotReplaceUnpackedSources() throws IOException {
+        Files.writeString(folder.resolve("bundles").resolve(Bundle.fileName("rollcall", "1.0")), "a bundle");
+        publish();
+        Path script = folder.resolve("install.sh");
+        Files.writeString(script, Files.readString(script).replaceAll("/(opt|usr/local|run)/", folder + "/"));
+        record("flock", "");
+        Path catalog = Files.createDirectory(folder.resolve("rollcall-1.0")).resolve("jbang-catalog.json");
+        Files.writeString(catalog, "{}");
+
+        assertThat(run(installer("rollcall"), 78).err()).contains("has Rollcall's sources");
+        assertThat(catalog).exists();
+    }
+
     /** After a failed update, apt's lists do not show which packages exist. */
     @ParameterizedTest
     @CsvSource({"0, 78, use a bundle", "100, 69, cannot install openjdk-25-jdk-headless"})

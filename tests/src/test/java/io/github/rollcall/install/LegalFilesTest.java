@@ -20,7 +20,8 @@ class LegalFilesTest {
 
     @Test
     void everyLicenceThatRequiresItsTextHasIt(@TempDir Path bundle) throws IOException {
-        List<Path> jars = Stream.of("ClusterCron", "ElbPresence", "EtcdAwsCluster", "EtcdPresence", "LbManager")
+        List<Path> jars = Stream.of(
+                        "ClusterCron", "ElbPresence", "EtcdAwsCluster", "EtcdPresence", "LbManager", "RollcallCommand")
                 .flatMap(script -> ToolRunner.classPath(script).stream())
                 .distinct()
                 .toList();

@@ -52,6 +52,15 @@ class ManualPageTest {
     }
 
     @Test
+    void statusHasASectionAndCompletion() throws Exception {
+        assertThat(describe("rollcall", "RollcallCommand").replace("\\-", "-"))
+                .containsSubsequence(".SH ROLLCALL STATUS", "--backup-url", "--profile");
+
+        assertThat(complete("rollcall sta")).containsExactly("status");
+        assertThat(complete("rollcall status --js")).containsExactly("--json");
+    }
+
+    @Test
     void deployHasASectionAndCompletion() throws Exception {
         assertThat(describe("etcd-presence", "EtcdPresence").replace("\\-", "-"))
                 .containsSubsequence(".SH ETCD-PRESENCE DEPLOY", "--leave");

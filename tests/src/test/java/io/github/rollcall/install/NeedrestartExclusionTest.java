@@ -34,4 +34,11 @@ class NeedrestartExclusionTest {
                 .isFalse();
         assertThat(root).isEmptyDirectory();
     }
+
+    @Test
+    void aToolWithoutUnitsGetsNoFile() throws IOException {
+        NeedrestartExclusion.write("rollcall", root.resolve("lib/systemd/system"));
+
+        assertThat(root).isEmptyDirectory();
+    }
 }

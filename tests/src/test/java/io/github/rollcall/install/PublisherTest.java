@@ -189,7 +189,7 @@ class PublisherTest {
         publish();
 
         assertThat(bundlesMade)
-                .contains("clustercron", "lbmanager")
+                .contains("clustercron", "lbmanager", "rollcall")
                 .doesNotContain("elb-presence", "install", "shell", "after the library");
     }
 

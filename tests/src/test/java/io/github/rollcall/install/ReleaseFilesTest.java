@@ -104,7 +104,8 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ClusterCron", "ElbPresence", "EtcdAwsCluster", "EtcdPresence", "LbManager"})
+    @ValueSource(
+            strings = {"ClusterCron", "ElbPresence", "EtcdAwsCluster", "EtcdPresence", "LbManager", "RollcallCommand"})
     void everyLibraryOfAToolHasAKnownLicence(String script) throws IOException {
         List<Path> jars = ToolRunner.classPath(script);
         List<MavenArtifact> libraries = new ArrayList<>();

@@ -26,7 +26,8 @@ class ReleaseJobsTest {
 
     @Test
     void everyBundleUsesItsArchivesAndDoesItsJob() throws IOException {
-        for (String tool : List.of("elb-presence", "clustercron", "etcd-aws-cluster", "etcd-presence", "lbmanager")) {
+        for (String tool :
+                List.of("elb-presence", "clustercron", "etcd-aws-cluster", "etcd-presence", "lbmanager", "rollcall")) {
             Path bundle = Packed.bundle(tool, ".tar.gz");
             Files.createSymbolicLink(dist.resolve(bundle.getFileName()), bundle);
         }
@@ -36,10 +37,10 @@ class ReleaseJobsTest {
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(run.out().lines())
                 .filteredOn(line -> line.matches("ok: \\S+ uses its class archives"))
-                .hasSize(5);
+                .hasSize(6);
         assertThat(run.out().lines())
                 .filteredOn(line -> line.matches("ok: \\S+ does its job"))
-                .hasSize(4);
+                .hasSize(5);
     }
 
     @Test

@@ -61,7 +61,8 @@ class LostOutputTest extends ElbPresenceScene {
     @Test
     @Tag(Tier.LONG)
     void eachCommandFollowsTheRule() {
-        for (String script : List.of("ElbPresence", "LbManager", "ClusterCron", "EtcdPresence", "EtcdAwsCluster")) {
+        for (String script : List.of(
+                "ElbPresence", "LbManager", "ClusterCron", "EtcdPresence", "EtcdAwsCluster", "RollcallCommand")) {
             assertFails(run(FULL, script, "--help"));
         }
         assertFails(run(FULL, "LbManager", "plan", "--help"));

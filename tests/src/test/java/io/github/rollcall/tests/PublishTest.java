@@ -78,7 +78,8 @@ class PublishTest extends ElbPresenceScene {
     private Path site() throws IOException {
         Path site = folder.resolve("site");
         Path bundles = Files.createDirectories(site.resolve("bundles"));
-        for (String tool : List.of("clustercron", "elb-presence", "etcd-aws-cluster", "etcd-presence", "lbmanager")) {
+        for (String tool :
+                List.of("clustercron", "elb-presence", "etcd-aws-cluster", "etcd-presence", "lbmanager", "rollcall")) {
             Path bundle = Files.createFile(bundles.resolve(Bundles.fileName(tool, ".tar.gz")));
             Files.setLastModifiedTime(bundle, FileTime.from(Instant.now().plus(1, ChronoUnit.DAYS)));
         }

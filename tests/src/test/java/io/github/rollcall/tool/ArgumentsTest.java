@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /** Go-style flags, carriage returns, and unknown options whose value may be a secret. */
 class ArgumentsTest {
     private static final List<String> TOOLS =
-            List.of("lbmanager", "elb-presence", "clustercron", "etcd-presence", "etcd-aws-cluster");
+            List.of("lbmanager", "elb-presence", "clustercron", "etcd-presence", "etcd-aws-cluster", "rollcall");
 
     @Command(name = "echo")
     static final class Echo extends Tool {

@@ -31,6 +31,7 @@ class HelpExamplesTest {
                 "clustercron",
                 "etcd-aws-cluster",
                 "etcd-presence",
+                "rollcall",
                 "install",
                 "publish"
             })

@@ -16,7 +16,15 @@ import picocli.CommandLine.Option;
 class HelpTest {
     @ParameterizedTest
     @ValueSource(
-            strings = {"ElbPresence", "LbManager", "ClusterCron", "EtcdAwsCluster", "EtcdPresence", "Install", "Publish"
+            strings = {
+                "ElbPresence",
+                "LbManager",
+                "ClusterCron",
+                "EtcdAwsCluster",
+                "EtcdPresence",
+                "RollcallCommand",
+                "Install",
+                "Publish"
             })
     void helpFitsTheTerminalAndHasAnExampleUnderTheUsage(String script) {
         InProcess.Run help = InProcess.script(script).args("--help").run();

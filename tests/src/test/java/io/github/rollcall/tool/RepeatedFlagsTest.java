@@ -150,7 +150,8 @@ class RepeatedFlagsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"elb-presence", "lbmanager", "etcd-presence", "etcd-aws-cluster", "clustercron"})
+    @ValueSource(
+            strings = {"elb-presence", "lbmanager", "etcd-presence", "etcd-aws-cluster", "clustercron", "rollcall"})
     void everyFlagOfEveryCommandCanBeRepeated(String tool) {
         CommandSpec root = new CommandLine(InProcess.tool(tool)).getCommandSpec();
         List<CommandSpec> commands = Stream.concat(

@@ -112,7 +112,7 @@ public final class Installer {
         if (obsoleteLib.isPresent()) {
             deleteVersions(tool, obsoleteLib.get());
         }
-        if (systemd != null) {
+        if (systemd != null && !SystemdUnits.of(tool).isEmpty()) {
             // The scripts come first, because a unit does not start without them.
             Path scripts = UnitScripts.folderFor(tool, systemd);
             UnitScripts.write(tool, scripts);

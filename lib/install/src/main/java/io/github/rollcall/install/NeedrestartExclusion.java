@@ -22,13 +22,13 @@ final class NeedrestartExclusion {
     }
 
     /**
-     * Writes the file into the system or the bundle that a folder of units belongs to.
+     * Writes the file into the system or the bundle that a folder of units belongs to. A tool without units gets no file.
      *
      * @return false if systemd does not load units from such a folder, and no file was written
      */
     static boolean write(String tool, Path unitFolder) throws IOException {
         Optional<Path> file = file(tool, unitFolder);
-        if (file.isPresent()) {
+        if (file.isPresent() && !SystemdUnits.of(tool).isEmpty()) {
             Folders.write(file.get(), text());
         }
         return file.isPresent();

@@ -75,6 +75,8 @@ install_tool() {
   home=/opt/$1-$version staging=/opt/.$1.new link=/usr/local/bin/$1 digest=$(digest_of "$1")
   [ ! -e "$link" ] || grep -q 'Rollcall command' "$link" ||
     fail 78 "$link exists and was not installed by Rollcall, so it was not replaced; see docs/install-reference.md#another-program-has-the-tools-name"
+  # The archive of Rollcall's sources unpacks to a folder with the name of the bundle of rollcall.
+  [ ! -e "$home/jbang-catalog.json" ] || fail 78 "$home has Rollcall's sources, so it was not replaced; rename that folder"
   if [ "$(cat "$home/.sha256" 2>/dev/null)" != "$digest" ]; then
     rm -rf "$staging"
     mkdir -p "$staging"

@@ -96,6 +96,17 @@ public record TrainingPlan(List<String> usual, List<String> seldom) {
                                 "--backup --check --backup-url s3://bucket --backup-temp-dir ." + etcd + aws,
                                 "--backup --wait 0s --backup-url s3://bucket --backup-temp-dir ." + secureEtcd + aws,
                                 "--list-backups --backup-url s3://bucket" + aws));
+            case "rollcall" ->
+                new TrainingPlan(
+                        // The training sets etcd's endpoints. Only a line that is not the last can clear them.
+                        List.of(
+                                "ETCDCTL_ENDPOINTS= " + WITH_VARIABLES + "status --all",
+                                "ETCDCTL_ENDPOINTS= status --json web" + aws,
+                                "--version"),
+                        List.of(
+                                "status --store s3://bucket --backup-url s3://bucket" + etcd + aws,
+                                "status --store etcd" + secureEtcd + aws,
+                                "--version"));
             case "etcd-presence" -> usually("--all --docker-host tcp://" + ANSWERS + secureEtcd + http);
             default -> usually("--version");
         };
