@@ -58,7 +58,7 @@ class CommandLinesTest {
                 "yes | head -1 || true && JOB",
                 "yes | head -1; JOB",
                 "yes | head -1; echo a | cat | cat && JOB",
-                "first=$(yes | head -1); echo a | JOB",
+                "first=$(yes | head -1); echo a | { read a; JOB; }",
                 "for n in 1 2; do yes | head -1; done; JOB",
                 "echo fine | grep -q ERROR || JOB",
                 "false | cat || JOB",
