@@ -29,7 +29,7 @@ final class AbsentHosts {
     /**
      * Compares each group with its load balancers.
      *
-     * @param singles the member that lbmanager's keys want, for each load balancer of class {@code single}
+     * @param singles the member that lbmanager's keys want, for each load balancer of class "single"
      */
     static StatusSection of(RegionView region, FleetSelection selection, Map<String, Set<Member>> singles) {
         return new AbsentHosts(region, singles).compare(selection);

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Converts between cordons and tags. {@code docs/stored-formats.md} describes the format.
+ * Converts between cordons and tags. {@code docs/internals/stored-formats.md} describes the format.
  *
  * <p>EC2 overwrites a tag without a condition, so each part that changes on its own has a tag of its own. A late renewal then cannot
  * overwrite the state. The key of a list of members contains a digest of that list, so that two writers lose none of each other's members.
