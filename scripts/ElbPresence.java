@@ -42,7 +42,7 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
             "64:unknown option or malformed value",
             "69:AWS or the metadata service is unreachable",
             "70:internal error",
-            "75:throttled, or a wait, deregistration or drain timed out",
+            "75:throttled or cordoned, or a wait, deregistration or drain timed out",
             "77:the credentials or the IAM policy were refused",
             "78:a load balancer or target group is missing, or the configuration is invalid"
         })

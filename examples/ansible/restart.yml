@@ -3,6 +3,7 @@
 #   ansible-playbook -i inventory examples/ansible/restart.yml
 # For a new release or a backend's upgrade, use deploy.yml instead, which takes each host out before its files change.
 # This play also starts the unit on a host that a failed deployment has left out, so first repair such a host.
+# A cordoned host is restarted and stays out.
 # To require another healthy target before each restart, add -e restart_target_group=NAME.
 # That needs the AWS CLI on the control node. For a classic load balancer, set restart_count_healthy to a command that prints
 # the number of instances in service.

@@ -18,6 +18,9 @@ tests:
       - {series: 'rollcall_target_registered{instance="b", target="elb/web"}', values: '0x60'}
       - {series: 'rollcall_target_registered{instance="standby", target="elb/web"}', values: '0x60'}
       - {series: 'rollcall_lifecycle_absent{instance="standby", reason="scale-in"}', values: '1x60'}
+      - {series: 'rollcall_target_cordoned{instance="b", target="elb/web"}', values: '0x60'}
+      - {series: 'rollcall_target_registered{instance="cordoned", target="elb/web"}', values: '0x60'}
+      - {series: 'rollcall_target_cordoned{instance="cordoned", target="elb/web"}', values: '1x60'}
       - {series: 'rollcall_aws_calls_total{instance="a", operation="RegisterTargets", status="403"}', values: '0+1x60'}
       - {series: 'rollcall_docker_last_seen_timestamp_seconds{instance="d"}', values: '30x60'}
       - {series: 'rollcall_ready{instance="d"}', values: '0x60'}

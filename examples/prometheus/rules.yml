@@ -8,15 +8,19 @@ groups:
   - name: rollcall
     rules:
       - alert: RollcallOutOfService
-        expr: rollcall_target_registered == 1 and on(instance, target) rollcall_target_in_service == 0
+        expr: >-
+          rollcall_target_registered == 1 and on(instance, target) rollcall_target_in_service == 0
+          unless on(instance, target) rollcall_target_cordoned == 1
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} is registered with {{ $labels.target }}, but receives no traffic"
           runbook: "Open the status page of elb-presence on the instance to see the reason. Then inspect the health check."
       - alert: RollcallNotRegistered
-        # An instance in standby or in a warm pool is meant to be deregistered.
-        expr: rollcall_target_registered == 0 unless on(instance) rollcall_lifecycle_absent == 1
+        # An instance in standby, in a warm pool or under a cordon is meant to be deregistered.
+        expr: >-
+          rollcall_target_registered == 0 unless on(instance) rollcall_lifecycle_absent == 1
+          unless on(instance, target) rollcall_target_cordoned == 1
         for: 5m
         labels: {severity: page}
         annotations:

@@ -134,7 +134,8 @@ class RetryLimitsTest {
             assertThat(exitCodeWithin(ofMinutes(1), run)).isEqualTo(77);
         });
 
-        assertThat(log.lines().filter(line -> line.contains("refused by AWS"))).hasSize(2);
+        assertThat(log.lines().filter(line -> line.contains("error: refused by AWS")))
+                .hasSize(2);
         assertThat(log).contains("stopping reason=\"cannot register with any target\"");
     }
 }

@@ -11,6 +11,7 @@ import io.github.rollcall.elbpresence.registration.TargetRoute;
 import io.github.rollcall.elbpresence.registration.TargetSet;
 import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.elbpresence.targets.TimingOptions;
+import io.github.rollcall.harness.Cordons;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Simulation;
@@ -332,5 +333,39 @@ class PresenceDaemonTest {
                 daemon.activities().stream().map(TargetRegistration.class::cast).toList();
         assertThat(new Readiness(registrations, monitoring, Log.of("test")).isWaitingForAws())
                 .isEqualTo(isExtended);
+    }
+
+    @Test
+    void thePageNamesACordonThatExplainsARemoval() {
+        withHttp();
+        aws.lag(Duration.ZERO, ofSeconds(10));
+        start("api", "", NOTICES);
+        time.sleep(ofMinutes(2));
+        aws.instance(ID).cordon(Cordons.ofInstance());
+        api.deregister(new Member(ID, null));
+        time.sleep(ofMinutes(3));
+
+        String reason = Cordons.ofInstance().describe();
+        assertThat(monitor.notReadyBecause()).isEqualTo("tg/api: " + reason);
+        assertThat(monitor.status().subjects().getFirst().summary()).isEqualTo(reason);
+        assertThat(monitor.status().subjects().getFirst().members().getFirst().wanted())
+                .isFalse();
+        assertThat(target().health().isRegistered()).isFalse();
+
+        aws.instance(ID).deleteCordons();
+        time.sleep(ofMinutes(2));
+        assertThat(monitor.notReadyBecause()).isNull();
+    }
+
+    @Test
+    void aRemovalWithoutACordonStandsAndEndsTheReads() {
+        withHttp();
+        start("api", "", NOTICES);
+        time.sleep(ofMinutes(2));
+        api.deregister(new Member(ID, null));
+        time.sleep(ofMinutes(30));
+
+        assertThat(api.state(ID).isRegistered()).isFalse();
+        assertThat(aws.calls("DescribeInstances").getLast().time()).isLessThan(ofMinutes(4));
     }
 }

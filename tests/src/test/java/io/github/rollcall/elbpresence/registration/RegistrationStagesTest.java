@@ -13,6 +13,7 @@ import io.github.rollcall.loadbalancer.ScriptedHealth;
 import io.github.rollcall.process.ChangeHistory;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ class RegistrationStagesTest {
                 "tg/api",
                 () -> balancer,
                 () -> new InstanceIdentity("i-1", null, null, null),
+                (_, _) -> Optional.empty(),
                 history,
                 Map.of(),
                 time.host());

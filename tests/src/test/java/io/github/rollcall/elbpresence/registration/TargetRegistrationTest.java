@@ -24,6 +24,7 @@ import io.github.rollcall.tool.internal.Wakeup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ class TargetRegistrationTest {
             "elb/web",
             this::find,
             () -> new InstanceIdentity("i-1", "10.0.0.1", "us-east-1", null),
+            (_, _) -> Optional.empty(),
             new ChangeHistory(),
             Map.of(),
             timeline);

@@ -20,6 +20,7 @@ import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ class TargetRouteTest {
                 "tg/api",
                 () -> balancer,
                 () -> new InstanceIdentity("i-1", null, null, null),
+                (_, _) -> Optional.empty(),
                 history,
                 Map.of(),
                 time.host());
@@ -127,6 +129,7 @@ class TargetRouteTest {
                 "tg/v6",
                 () -> TargetGroupClient.of(null, group, null),
                 () -> new InstanceIdentity("i-1", "10.0.0.1", null, null),
+                (_, _) -> Optional.empty(),
                 history,
                 Map.of(),
                 time.host());

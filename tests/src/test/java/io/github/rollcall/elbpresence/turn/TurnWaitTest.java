@@ -87,6 +87,7 @@ class TurnWaitTest {
                     throw ScriptedHealth.error("down").orElseThrow();
                 },
                 () -> new InstanceIdentity("i-1", null, null, null),
+                (_, _) -> Optional.empty(),
                 new ChangeHistory(),
                 Map.of(),
                 host);

@@ -2,16 +2,24 @@ package io.github.rollcall.install.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.ec2.InstanceMetadataClient;
+import io.github.rollcall.harness.Cordons;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
-/** Keeps an instance out and brings it back. A unit maintains one of its registrations, and nothing maintains the other three. */
+/**
+ * Keeps an instance out and brings it back under systemd. A unit maintains one of its registrations, and nothing maintains the other three.
+ * The test writes and deletes the cordon in place of the command {@code rollcall}, which has its own tests.
+ */
 class KeepOutRunbookTest extends RunbookScene {
     private static final String UNIT = "elb-presence@app";
 
@@ -22,10 +30,9 @@ class KeepOutRunbookTest extends RunbookScene {
     private Guest guest;
     private Runbook out;
     private Runbook back;
-    private List<String> before;
 
     @BeforeEach
-    void registerTheInstanceAndSaveTheList() throws IOException {
+    void registerTheInstance() throws IOException {
         GuideScene.assumeAwsCli();
         id = instanceInGroup();
         address = moto.privateIp(id);
@@ -38,81 +45,88 @@ class KeepOutRunbookTest extends RunbookScene {
         metadata = metadata(id, address).targetState("InService");
         guest = boot(guest(metadata, address), "elb-presence", "ElbPresence");
         guest.sh("echo ELB_NAME=web > /etc/default/elb-presence-app; systemctl enable --now " + UNIT);
-        before = registrations();
-        assertThat(before).hasSize(4);
+        assertThat(registrations()).hasSize(4);
         out = runbook("Keeping an instance out");
         back = runbook("Bringing an instance back");
-
-        onWorkstation(out.next("elb-presence --deregister-only --everywhere --dry-run"));
-        assertThat(registrations()).isEqualTo(before);
     }
 
     @Test
-    void withADisabledUnit() throws IOException {
-        guest.sh(out.next("systemctl disable"));
-        onWorkstation(out.next("elb-presence --deregister-only"));
-        guest.sh("systemctl restart app");
-        assertThat(guest.run("systemctl is-active " + UNIT).out()).isEqualTo("inactive\n");
+    void withACordon() throws IOException {
+        takeOut();
+
+        guest.sh("systemctl restart app; systemctl start " + UNIT);
+        assertThat(guest.run("systemctl show --value -p StatusText " + UNIT).out())
+                .contains(Cordons.ofInstance().describe());
+        assertThat(guest.run("cat /var/lib/elb-presence-app/.cordons").out()).contains(Cordons.REASON);
         assertThat(registrations()).isEmpty();
 
-        guest.sh(back.next("systemctl enable"));
-        restoreTheOtherRegistrations();
-
-        out.assertFollowed("aws ");
-        back.assertFollowed("aws ");
+        endTheCordon();
+        guest.eventually("the unit is back", () -> moto.members("web").contains(id));
+        guest.eventually(
+                "the unit's status is current",
+                () -> guest.run("systemctl show --value -p StatusText " + UNIT)
+                        .out()
+                        .equals("present in elb/web\n"));
+        assertThat(registrations())
+                .as("the unit restores only its own registration")
+                .containsExactly(id);
     }
 
     @Test
     void onStandby() throws IOException {
-        onWorkstation(out.next("aws autoscaling enter-standby"));
-        metadata.targetState("Standby");
-        guest.eventually("the unit has left", () -> moto.members("web").isEmpty());
-        onWorkstation(out.next("elb-presence --deregister-only"));
-        assertThat(registrations()).isEmpty();
+        takeOutOnStandby();
 
+        endTheCordon();
         back.says("raise the group's maximum");
         moto.scaling.updateAutoScalingGroup(r -> r.autoScalingGroupName(group).maxSize(2));
         onWorkstation(back.next("aws autoscaling exit-standby"));
         metadata.targetState("InService");
         guest.eventually("the unit is back", () -> moto.members("web").contains(id));
-        restoreTheOtherRegistrations();
+
         List<String> replacements =
                 moto.group(group).stream().filter(other -> !other.equals(id)).toList();
         assertThat(replacements).hasSize(1);
         onWorkstation(back.with("REPLACEMENT", replacements.get(0)).next("aws autoscaling terminate-instance"));
-
         assertThat(moto.group(group)).containsExactly(id);
-        out.assertFollowed("systemctl ");
-        back.assertFollowed("systemctl ");
+        out.assertFollowed();
+        back.assertFollowed();
     }
 
-    private void restoreTheOtherRegistrations() throws IOException {
-        assertThat(registrations())
-                .as("the unit restores only its own registration")
-                .containsExactly(id);
-        String compare = back.next("elb-presence --deregister-only --everywhere --dry-run");
-        assertThat(typeOnWorkstation(compare).out().lines())
-                .filteredOn(line -> line.matches("[<>].*"))
-                .map(line -> line.replaceFirst("^(. \\S+) .*", "$1"))
-                .containsExactlyInAnyOrder("< elb/old", "< tg/admin:9000", "< tg/addresses:8080");
+    private void takeOutOnStandby() throws IOException {
+        onWorkstation(out.next("aws autoscaling enter-standby"));
+        metadata.targetState("Standby");
+        guest.eventually("the unit has left", () -> moto.members("web").isEmpty());
+        takeOut();
+    }
 
-        String register = back.next("elb-presence --register-only");
-        String classic = back.with("NAME", "old").next("--elb");
-        String member = back.with("ADDRESS", address).next("--private-ip");
-        onWorkstation(register.replace("NAME:PORT", "admin:9000"));
-        onWorkstation(register.replace("--target-group NAME:PORT", classic));
-        onWorkstation(register.replace("NAME:PORT", "addresses:8080 " + member));
+    private void takeOut() throws IOException {
+        out.says("`rollcall take-out HOST --reason TEXT`");
+        Cordons.write(clients(), id, Cordons.ofInstance());
+        onWorkstation("elb-presence --deregister-only --everywhere --instance-id " + id);
+        assertThat(registrations()).isEmpty();
+    }
 
-        assertThat(registrations()).isEqualTo(before);
-        assertThat(onWorkstation(compare)).isEmpty();
+    private void endTheCordon() {
+        back.says("`rollcall put-back HOST`");
+        Cordons.delete(clients(), id, Cordons.ofInstance());
+    }
+
+    private AwsClients clients() {
+        Map<String, String> variables = Map.of(
+                "AWS_ACCESS_KEY_ID",
+                "AKIAROLLCALLTEST",
+                "AWS_SECRET_ACCESS_KEY",
+                "test",
+                "AWS_EC2_METADATA_DISABLED",
+                "true");
+        return new AwsClients(
+                new AwsClients.Settings(Moto.REGION, moto.url(), Duration.ofMinutes(1), 0),
+                new InstanceMetadataClient(variables),
+                variables);
     }
 
     private Runbook runbook(String heading) throws IOException {
-        return new Runbook("elb-presence-runbook.md", heading)
-                .with("ID", id)
-                .with("REGION", Moto.REGION)
-                .with("GROUP", group)
-                .with("UNIT", UNIT);
+        return new Runbook("elb-presence-runbook.md", heading).with("ID", id).with("GROUP", group);
     }
 
     private void createLoadBalancers() {

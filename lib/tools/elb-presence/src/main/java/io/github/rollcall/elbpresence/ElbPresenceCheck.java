@@ -28,6 +28,7 @@ import io.github.rollcall.loadbalancer.internal.AttachmentCheck;
 import io.github.rollcall.loadbalancer.internal.DrainLimits;
 import io.github.rollcall.loadbalancer.internal.TargetCheck;
 import io.github.rollcall.loadbalancer.internal.TargetChecks;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonCheck;
 import io.github.rollcall.tool.internal.Timeline;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,9 @@ public final class ElbPresenceCheck {
                     .distinct()
                     .forEach(group -> check(
                             targets.targetGroup(label(group), Optional.empty(), group), instance, attachments, waits));
+            if (mode != Mode.DEREGISTER_ONLY) {
+                CordonCheck.ofInstance(list, account, instance);
+            }
             checkLifecycle(list, account, instance);
             if (!command.isEmpty()) {
                 list.add("command", () -> CommandCheck.executable(command.get(0)));

@@ -14,6 +14,7 @@ import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.lifecycle.internal.LeavePolicy;
+import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.lifecycle.internal.ServiceSequence;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.process.Monitoring;
@@ -100,7 +101,7 @@ public final class ElbPresenceService {
     }
 
     /**
-     * Registers the instance, unless a notice applies. With {@code --wait}, also waits until it is in service and then
+     * Registers the instance, unless a notice or a cordon applies. With {@code --wait}, also waits until it is in service and then
      * completes the launch hook.
      *
      * @return the highest exit code of all targets
@@ -145,7 +146,14 @@ public final class ElbPresenceService {
                 switch (lifecycle.readOnce(shutdown)) {
                     case Presence.Absent absent ->
                         "would stay out of all of these" + then + "; the instance is " + absent.describe() + ":";
-                    case Presence.Present() -> "would register with all of these" + then + ":";
+                    case Presence.Present() ->
+                        "would register with all of these"
+                                + (targets.cordons()
+                                                .inForce(Period.endless(timeline))
+                                                .isEmpty()
+                                        ? ""
+                                        : " that are not cordoned")
+                                + then + ":";
                 });
         int code = printStatus();
         lifecycle.checkHooks();

@@ -134,6 +134,7 @@ public final class PresenceDaemon implements Participant {
         if (timing.isShippedUnit()) {
             reportTurns();
         }
+        targetSet.cordons().warnOfDenial();
         followsOutage = outageMark.isValid() && (commandLine.isEmpty() || command.isPresent());
         LeavePolicy policy = waits.policy(timing.stopTimeout, timing.stopTimeout, lifecycle.hasTerminationHook());
         ServiceSequence sequence = new ServiceSequence(lifecycle, policy, shutdown, wakeup, log);
@@ -183,6 +184,7 @@ public final class PresenceDaemon implements Participant {
     public void rejoin(Period period, Consumer<Boolean> isInService) {
         List<TargetRegistration> registrations = registrations(period);
         activities = registrations;
+        targetSet.cordons().readAhead();
         guards = List.of();
         Readiness readiness = new Readiness(registrations, monitoring, log);
         if (command.isPresent() && latestReadiness.isEmpty()) {

@@ -9,6 +9,7 @@ import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Monitored;
@@ -72,7 +73,9 @@ public final class PresenceMonitor implements Monitored {
             return failure.message();
         }
         Target target = activity.target();
-        return target.health().word() + (target.isInService() ? ", to be confirmed" : "");
+        return activity.cordon()
+                .map(Cordon::describe)
+                .orElseGet(() -> target.health().word() + (target.isInService() ? ", to be confirmed" : ""));
     }
 
     @Override
@@ -96,7 +99,7 @@ public final class PresenceMonitor implements Monitored {
                 ? List.of()
                 : List.of(new Status.Member(
                         health.member().toString(),
-                        !isLeaving() && lifecycle.presence() instanceof Presence.Present,
+                        !isLeaving() && activity.cordon().isEmpty() && lifecycle.presence() instanceof Presence.Present,
                         health.state() == State.UNKNOWN ? null : health.isRegistered(),
                         level,
                         health.state().words(),
@@ -104,7 +107,7 @@ public final class PresenceMonitor implements Monitored {
         return new Status.Subject(
                 activity.target().label(),
                 level,
-                summary(health, failure),
+                activity.cordon().map(Cordon::describe).orElseGet(() -> summary(health, failure)),
                 members,
                 failure == null ? "" : failure.message(),
                 failure == null ? null : failure.retryAt());
@@ -147,6 +150,14 @@ public final class PresenceMonitor implements Monitored {
                 "When AWS last responded for the target",
                 each,
                 target -> target.lastSeen().toEpochMilli() / 1_000.0);
+        metrics.gauge(
+                "rollcall_target_cordoned",
+                "1 while a cordon keeps the instance out",
+                new Metrics.Each<Activity>(
+                        "target",
+                        () -> List.copyOf(daemon.activities()),
+                        activity -> activity.target().label()),
+                activity -> activity.cordon().isPresent() ? 1 : 0);
         metrics.awsCalls(awsCalls);
         lifecycle.addTo(metrics);
     }

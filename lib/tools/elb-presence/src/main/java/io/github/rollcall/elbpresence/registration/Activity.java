@@ -2,6 +2,8 @@ package io.github.rollcall.elbpresence.registration;
 
 import io.github.rollcall.elbpresence.targets.Failure;
 import io.github.rollcall.elbpresence.targets.Target;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,4 +15,9 @@ public sealed interface Activity permits TargetRegistration, TargetRoute {
     /** Returns why the last attempt failed, or null if it succeeded. */
     @Nullable
     Failure failure();
+
+    /** Returns the cordon because of which the instance is not being registered. */
+    default Optional<Cordon> cordon() {
+        return Optional.empty();
+    }
 }

@@ -10,9 +10,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Tells the log and systemd, once per period of presence, that the instance is ready. One thread at a time may announce it. */
+/** Tells the log and systemd that the instance is ready, for one period of presence. One thread at a time may announce it. */
 @NullMarked
 public final class Readiness {
     private final List<TargetRegistration> registrations;
@@ -20,24 +22,62 @@ public final class Readiness {
     private final Log log;
     private volatile boolean isAnnounced;
 
+    /** This is true if no cordon has begun or ended since the last announcement. */
+    private boolean isCurrent;
+
+    private String lastCordoned = "";
+
     public Readiness(List<TargetRegistration> registrations, Monitoring monitoring, Log log) {
         this.registrations = registrations;
         this.monitoring = monitoring;
         this.log = log;
     }
 
-    /** Announces readiness if at least one target works and every other target has settled or refuses. */
+    /**
+     * Announces readiness if at least one target works or is cordoned, and every other target has settled or refuses. A cordon counts, so
+     * that a restart does not wait for its end. The announcement is repeated after a cordon has begun or ended.
+     */
     public void announceIfReady() {
-        if (isAnnounced || !pending().isEmpty()) {
+        String cordoned = registrations.stream()
+                .flatMap(each ->
+                        each.cordon().map(cordon -> each.target().label() + " is " + cordon.describe()).stream())
+                .collect(Collectors.joining("; "));
+        if (!cordoned.equals(lastCordoned)) {
+            lastCordoned = cordoned;
+            isCurrent = false;
+            if (isAnnounced) {
+                monitoring.ready(cordoned.isEmpty() ? "returning from a cordon" : cordoned);
+            }
+        }
+        if (isCurrent || !pending().isEmpty()) {
             return;
         }
-        String present = labels(each -> !each.isRefused() && each.isSettled());
+        String present = labels(
+                each -> !each.isRefused() && each.isSettled() && each.cordon().isEmpty());
         String failing = labels(each -> each.isRefused() || !each.isSettled());
-        if (!present.isEmpty()) {
-            isAnnounced = true;
-            log.info("ready", "present", present, "still-trying", failing.isEmpty() ? null : failing);
-            monitoring.ready("present in " + present + (failing.isEmpty() ? "" : ", still trying " + failing));
+        if (present.isEmpty() && cordoned.isEmpty()) {
+            return;
         }
+        isAnnounced = true;
+        isCurrent = true;
+        log.info(
+                "ready",
+                "present",
+                orNull(present),
+                "cordoned",
+                orNull(labels(each -> each.cordon().isPresent())),
+                "still-trying",
+                orNull(failing));
+        monitoring.ready(Stream.of(
+                        present.isEmpty() ? "" : "present in " + present,
+                        failing.isEmpty() ? "" : "still trying " + failing,
+                        cordoned)
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(", ")));
+    }
+
+    private static @Nullable String orNull(String labels) {
+        return labels.isEmpty() ? null : labels;
     }
 
     public boolean isAnnounced() {

@@ -14,6 +14,7 @@ import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.PollLoop;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -25,6 +26,7 @@ import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -68,6 +70,7 @@ public record RegisterCommand(
     public int run() {
         Duration wait = timing.serviceTimeout;
         Period period = Period.until(shutdown, timeline).orUntil(() -> lifecycle.presence() instanceof Presence.Absent);
+        targets.cordons().readAhead();
         lifecycle.start(shutdown, presence -> period.wakeup().wake());
         if (lifecycle.presence() instanceof Presence.Absent absent) {
             Log.of("elb-presence").info("not registering: the instance is " + absent.describe());
@@ -87,27 +90,32 @@ public record RegisterCommand(
         Reading last = first;
         if (first == Reading.REGISTERED || first == Reading.FAILED_TEMPORARILY) {
             // AWS ignores this registration during a drain, which may be unread or not visible yet.
-            if (!send(target, period)) {
-                return ExitCode.OK;
+            if (!target.register(period)) {
+                return notSent(target);
             }
             last = readAgain(target, period);
             if (last == Reading.REGISTERED || (last == Reading.UNREADABLE && first == Reading.FAILED_TEMPORARILY)) {
                 return ExitCode.OK;
             }
         }
+        if (last == Reading.DRAINING && target.refreshCordon(period).isPresent()) {
+            return notSent(target);
+        }
         if (last == Reading.DRAINING && !awaitDrain(target, period)) {
             return ExitCode.TEMPORARY;
         }
-        send(target, period);
-        return ExitCode.OK;
+        return target.register(period) ? ExitCode.OK : notSent(target);
     }
 
-    private static boolean send(Target target, Period period) {
-        boolean isSent = target.register(period);
-        if (!isSent) {
-            target.log().info("not registering: a notice or a stop has arrived");
+    /** Logs why no registration was sent, and returns the exit code. */
+    private static int notSent(Target target) {
+        Optional<Cordon> cordon = target.cordon();
+        if (cordon.isPresent()) {
+            target.log().error("not registered: the instance is " + cordon.get().describe());
+            return ExitCode.TEMPORARY;
         }
-        return isSent;
+        target.log().info("not registering: a notice or a stop has arrived");
+        return ExitCode.OK;
     }
 
     /** Reads the health when AWS would show any earlier drain, and repeats the read while it fails temporarily. */
@@ -177,6 +185,9 @@ public record RegisterCommand(
         registration.keepUntilInService(within);
         if (registration.isConfirmedInService()) {
             return ExitCode.OK;
+        }
+        if (registration.cordon().isPresent()) {
+            return notSent(target);
         }
         if (lifecycle.presence() instanceof Presence.Absent absent) {
             target.log().error("not in service: the instance is " + absent.describe());

@@ -5,6 +5,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.tool.TextTable;
 import io.github.rollcall.tool.internal.PrintableJson;
 import java.util.List;
@@ -33,7 +34,9 @@ public enum StatusFormat {
         for (Target target : targets) {
             MemberHealth health = target.health();
             String state = errors.containsKey(target) ? "" : health.state().words();
-            table.row(target.label(), target.member(), state, errors.getOrDefault(target, health.words()));
+            String cordon =
+                    target.cordon().map(found -> "; " + found.describe()).orElse("");
+            table.row(target.label(), target.member(), state, errors.getOrDefault(target, health.words()) + cordon);
         }
         return table.toString();
     }
@@ -50,9 +53,18 @@ public enum StatusFormat {
                 row.addProperty("health", target.health().state().words());
                 row.addProperty("description", target.health().words());
             }
+            target.cordon().ifPresent(cordon -> row.add("cordon", describe(cordon.origin())));
             rows.add(row);
         }
         GsonBuilder json = new GsonBuilder().disableHtmlEscaping().setPrettyPrinting();
         return PrintableJson.escape(json.create().toJson(rows)) + "\n";
+    }
+
+    private static JsonObject describe(Cordon.Origin origin) {
+        JsonObject cordon = new JsonObject();
+        cordon.addProperty("owner", origin.owner());
+        cordon.addProperty("since", origin.since().toString());
+        cordon.addProperty("reason", origin.reason());
+        return cordon;
     }
 }

@@ -2,6 +2,8 @@ package io.github.rollcall.elbpresence.registration;
 
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.Polling;
+import io.github.rollcall.aws.internal.SingleAttempt;
+import io.github.rollcall.elbpresence.targets.CordonWatch;
 import io.github.rollcall.elbpresence.targets.Failure;
 import io.github.rollcall.elbpresence.targets.Failure.Contact;
 import io.github.rollcall.elbpresence.targets.Target;
@@ -10,10 +12,13 @@ import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.StartupPatience;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A registration that AWS accepts but never shows is repeated even without {@code --reassert}. The instance is not
  * registered again while another client drains it.
  *
+ * <p>A cordon suspends the registration. When it no longer covers the member, the registration starts again, also without
+ * {@code --reassert}, because a script restores only the members that it has removed.
+ *
  * <p>Two processes can run at once. The first that stops deregisters the instance, and the other registers it again only with
  * {@code --reassert}. A process that starts during that drain registers the instance, and the stopping process leaves it
  * registered.
@@ -37,6 +45,9 @@ public final class TargetRegistration implements Activity {
     private static final Duration DENIED_POLL = Duration.ofMinutes(5);
 
     private static final Duration UNUSED_POLL = Duration.ofSeconds(30);
+
+    /** After a removal by another client, the cordons are read for this long, because the tags can lag behind the health. */
+    private static final Duration CORDON_LOOKOUT = Duration.ofSeconds(40);
 
     /** What is known about the registration. */
     private enum Stage {
@@ -65,6 +76,11 @@ public final class TargetRegistration implements Activity {
 
     private long lastRegisteredAt;
     private @Nullable State lastState;
+
+    /** This is when a removal by another client was first seen. */
+    private OptionalLong removedAt = OptionalLong.empty();
+
+    private volatile Optional<Cordon> cordon = Optional.empty();
     private volatile Stage stage;
     private volatile @Nullable Failure failure;
 
@@ -99,7 +115,10 @@ public final class TargetRegistration implements Activity {
 
     /** Registers and waits until the instance is in service or never will be. A listener may be created later. */
     void keepUntilInService(Duration within) {
-        keepRegistered(within, within, () -> isSettled() && target.health().state() != State.UNUSED);
+        keepRegistered(
+                within,
+                within,
+                () -> cordon.isPresent() || (isSettled() && target.health().state() != State.UNUSED));
     }
 
     private void keepRegistered(Duration idlePoll, Duration within, BooleanSupplier isDone) {
@@ -116,12 +135,20 @@ public final class TargetRegistration implements Activity {
 
     /** Checks the health, registers if that is due, and returns the time until the next round. */
     private Duration round(Duration idle) {
+        if (target.cordon().isPresent() && target.refreshCordon(period).isPresent()) {
+            refreshHealthUnderCordon(idle);
+            return stayOut();
+        }
+        resumeAfterCordon();
         try {
             if (polling.call(() -> isDue() && register())) {
                 polling.call(this::refreshHealth);
             }
             if (isShownAsRegistered() && reversal.isDue()) {
                 polling.call(reversal::send);
+            }
+            if (isNewlyRemoved()) {
+                target.refreshCordon(period);
             }
         } catch (RollcallException e) {
             return period.isOver() ? Duration.ZERO : failed(e);
@@ -130,6 +157,9 @@ public final class TargetRegistration implements Activity {
             return Duration.ZERO;
         }
         outage.recovered();
+        if (target.cordon().isPresent()) {
+            return stayOut();
+        }
         failure = null;
         MemberHealth health = target.health();
         logChange(health);
@@ -143,6 +173,51 @@ public final class TargetRegistration implements Activity {
             case INITIAL, OUT_OF_SERVICE, DRAINING, UNKNOWN -> poll;
         };
         return isShownAsRegistered() ? min(pause, reversal.dueIn().orElse(pause)) : pause;
+    }
+
+    /** Records the target's cordon, and returns the time until the next round. */
+    private Duration stayOut() {
+        Optional<String> reason = target.cordon().map(Cordon::describe);
+        if (!reason.equals(cordon.map(Cordon::describe))) {
+            target.log().info("not registering: the instance is " + reason.orElseThrow());
+            target.addToHistory("keep out", reason.orElseThrow());
+        }
+        cordon = target.cordon();
+        failure = null;
+        return CordonWatch.POLL;
+    }
+
+    /** Follows the end of a drain, and keeps the status page current. Nothing depends on this health, so a failure is harmless. */
+    private void refreshHealthUnderCordon(Duration idle) {
+        MemberHealth last = target.health();
+        boolean isListed = last.isRegistered() || last.state() == State.DRAINING;
+        boolean isOld =
+                Duration.between(target.lastSeen(), period.timeline().instant()).compareTo(idle) >= 0;
+        if (period.isOver() || !(isListed || isOld)) {
+            return;
+        }
+        try {
+            logChange(SingleAttempt.of(target::refreshHealth));
+        } catch (RollcallException e) {
+            target.log().debug("cannot read the health: " + e.getMessage());
+        }
+    }
+
+    private void resumeAfterCordon() {
+        if (cordon.isPresent()) {
+            target.log().info("the cordon has ended");
+            stage = stage == Stage.RETURNING ? stage : Stage.UNREGISTERED;
+            polling.restart();
+            cordon = Optional.empty();
+        }
+    }
+
+    /** Returns true shortly after another client has removed the instance, which a cordon may explain. */
+    private boolean isNewlyRemoved() {
+        State state = target.health().state();
+        boolean isRemoved = stage == Stage.SEEN && (state == State.DRAINING || state == State.ABSENT);
+        removedAt = isRemoved ? OptionalLong.of(removedAt.orElseGet(period::nanoTime)) : OptionalLong.empty();
+        return isRemoved && period.since(removedAt.getAsLong()).compareTo(CORDON_LOOKOUT) < 0;
     }
 
     /** Returns true if the instance must be registered now. A removal by another client waits for {@code --reassert}. */
@@ -193,7 +268,7 @@ public final class TargetRegistration implements Activity {
     }
 
     private boolean register() {
-        if (isAccepted() && !period.isOver()) {
+        if (isAccepted() && target.refreshCordon(period).isEmpty() && !period.isOver()) {
             String why = stage == Stage.SEEN ? "was removed by another client" : "registration not visible yet";
             target.log().warn(why + "; registering again", "member", target.member());
         }
@@ -257,9 +332,14 @@ public final class TargetRegistration implements Activity {
         return failure;
     }
 
+    @Override
+    public Optional<Cordon> cordon() {
+        return cordon;
+    }
+
     /** Returns true if the instance is in service and that health does not predate a deregistration. */
     public boolean isConfirmedInService() {
-        return isConfirmed() && target.isInService();
+        return cordon.isEmpty() && isConfirmed() && target.isInService();
     }
 
     /** Returns true if the instance is in service, or is registered while its health cannot be read. */
@@ -267,9 +347,10 @@ public final class TargetRegistration implements Activity {
         return target.isInService() || (isAccepted() && failure != null);
     }
 
-    /** Returns true if no further change is expected: the instance is in service or unused, or cannot be registered. */
+    /** Returns true if no further change is expected: the instance is in service, unused or cordoned, or cannot be registered. */
     boolean isSettled() {
         return hasFailedPermanently()
+                || cordon.isPresent()
                 || isConfirmedInService()
                 || (isConfirmed() && target.health().state() == State.UNUSED);
     }

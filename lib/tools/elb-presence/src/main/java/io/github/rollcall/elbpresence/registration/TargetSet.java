@@ -4,6 +4,7 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.Polling;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.elbpresence.targets.AddressLookup;
+import io.github.rollcall.elbpresence.targets.CordonWatch;
 import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome.Drained;
@@ -48,6 +49,7 @@ public final class TargetSet {
     private final Supplier<InstanceIdentity> identity;
     private final Map<String, String> environment;
     private final Timeline timeline;
+    private final CordonWatch cordons;
     private final ChangeHistory changes = new ChangeHistory();
     private final OtherPorts otherPorts = new OtherPorts();
     private final Map<String, Target> byKey = new LinkedHashMap<>();
@@ -59,6 +61,7 @@ public final class TargetSet {
         this.aws = aws;
         this.identity = identity;
         this.timeline = timeline;
+        this.cordons = new CordonWatch(aws, identity, environment, timeline);
     }
 
     public void add(List<String> names, List<TargetGroupClient.Ref> groups) {
@@ -76,7 +79,8 @@ public final class TargetSet {
     }
 
     private Target add(String label, Supplier<LoadBalancer> finder) {
-        return byKey.computeIfAbsent(label, key -> new Target(label, finder, identity, changes, environment, timeline));
+        return byKey.computeIfAbsent(
+                label, key -> new Target(label, finder, identity, cordons::covering, changes, environment, timeline));
     }
 
     public void addEverywhere(Supplier<Optional<String>> vpc, AddressLookup addresses) {
@@ -87,6 +91,14 @@ public final class TargetSet {
 
     public List<Target> all() {
         return List.copyOf(byKey.values());
+    }
+
+    public CordonWatch cordons() {
+        return cordons;
+    }
+
+    Timeline timeline() {
+        return timeline;
     }
 
     public OtherPorts otherPorts() {
@@ -148,8 +160,14 @@ public final class TargetSet {
                 ? result.label()
                 : result.label() + " " + result.instance().privateIp();
         if (!byKey.containsKey(key)) {
-            Target target =
-                    new Target(result.label(), result::loadBalancer, result::instance, changes, environment, timeline);
+            Target target = new Target(
+                    result.label(),
+                    result::loadBalancer,
+                    result::instance,
+                    cordons::covering,
+                    changes,
+                    environment,
+                    timeline);
             byKey.put(key, target);
             target.noteFound();
             found.accept(target);

@@ -15,6 +15,8 @@ import io.github.rollcall.loadbalancer.internal.NetworkGroups;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.TrafficRule.Premise;
 import io.github.rollcall.loadbalancer.internal.TrafficState;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.Log;
@@ -32,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -59,6 +62,7 @@ public final class Target {
     private final Supplier<InstanceIdentity> identity;
     private final ChangeHistory changes;
     private final DepartureMark departure;
+    private final BiFunction<Placement, Period, Optional<Cordon>> cordons;
     private final Timeline timeline;
     private final AtomicReference<CompletableFuture<Boolean>> lastChange =
             new AtomicReference<>(CompletableFuture.completedFuture(true));
@@ -68,6 +72,8 @@ public final class Target {
 
     private volatile @Nullable Resolved resolved;
     private volatile @Nullable Member member;
+    private volatile @Nullable Placement placement;
+    private volatile Optional<Cordon> cordon = Optional.empty();
     private volatile boolean wasFound;
     private volatile Contact contact = Contact.NEVER_REGISTERED;
     private volatile Optional<Duration> knownDrainTime = Optional.empty();
@@ -82,12 +88,14 @@ public final class Target {
      *
      * @param label the name in logs and metrics: {@code elb/NAME} or {@code tg/NAME:PORT}
      * @param finder looks up the load balancer
+     * @param cordons reads the cordon that covers a member, as {@link CordonWatch#covering} does
      * @param environment names the unit's state folder
      */
     public Target(
             String label,
             Supplier<LoadBalancer> finder,
             Supplier<InstanceIdentity> identity,
+            BiFunction<Placement, Period, Optional<Cordon>> cordons,
             ChangeHistory changes,
             Map<String, String> environment,
             Timeline timeline) {
@@ -95,6 +103,7 @@ public final class Target {
         this.log = Log.of(label);
         this.finder = finder;
         this.identity = identity;
+        this.cordons = cordons;
         this.changes = changes;
         this.departure = new DepartureMark(environment, label);
         this.timeline = timeline;
@@ -149,6 +158,9 @@ public final class Target {
         LoadBalancer loadBalancer = finder.get();
         Resolved found = new Resolved(loadBalancer, loadBalancer.member(identity.get()));
         member = found.member;
+        placement = loadBalancer instanceof TargetGroupClient group
+                ? Placement.inGroup(group.arn(), found.member.id(), Objects.requireNonNullElse(group.port(), 0))
+                : new Placement(label, found.member);
         resolved = found;
         return found;
     }
@@ -195,8 +207,26 @@ public final class Target {
         return health;
     }
 
-    /** Registers the instance unless the period is over, and returns whether AWS has accepted a registration. */
+    /** Looks the load balancer up if it was never found, and reads the cordon that covers the member. */
+    public Optional<Cordon> refreshCordon(Period period) {
+        Placement own = placement;
+        cordon = cordons.apply(own == null ? call(_ -> Objects.requireNonNull(placement)) : own, period);
+        return cordon;
+    }
+
+    /** Returns the cordon that covered the member when it was last read. */
+    public Optional<Cordon> cordon() {
+        return cordon;
+    }
+
+    /**
+     * Registers the instance unless the period is over or a cordon covers the member. Returns whether AWS has accepted a registration.
+     */
     public boolean register(Period period) {
+        // A deregistration waits for the previous change, so the cordon is read before this change begins.
+        if (period.isOver() || refreshCordon(period).isPresent()) {
+            return false;
+        }
         return afterPreviousChange(() -> {
             try {
                 if (!change(period, found -> found.loadBalancer.register(List.of(found.member)))) {
