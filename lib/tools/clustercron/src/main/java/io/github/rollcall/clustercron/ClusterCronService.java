@@ -23,6 +23,7 @@ import io.github.rollcall.clustercron.slot.Slot;
 import io.github.rollcall.clustercron.slot.SlotLength;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.internal.cordon.HostCordons;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -68,6 +69,7 @@ public final class ClusterCronService {
     private final Shutdown shutdown;
     private final CommandRunner command;
     private final RunListener listener;
+    private final CordonGate cordons;
     private final Log log = Log.of("clustercron");
     private Optional<ScaleInProtection> protection = Optional.empty();
 
@@ -98,6 +100,8 @@ public final class ClusterCronService {
                 ? RetryWindow.open(start, grace.get(), slot.orElseThrow(), shutdown)
                 : RetryWindow.closed(shutdown);
         listener = job.listener();
+        cordons = new CordonGate(new HostCordons(
+                storage::aws, identity, shutdown::nanoTime, shutdown::sleepUnlessStopped, time::random));
         command = new CommandRunner(job.commandSettings(), slot, shutdown, time);
     }
 
@@ -246,15 +250,22 @@ public final class ClusterCronService {
     private int runWithStore(String instance, Turn turn, IntSupplier withoutStore) {
         try (storage) {
             CoordinatedRun run = new CoordinatedRun(storage.open(), job.plan(start), instance, window, shutdown, time);
-            return run.run(turn, mayRetry -> {
+            return run.run(job.readsCordons() ? cordons.guard(turn) : turn, mayRetry -> {
                         command.limitTo(run.slot());
                         return runCommand(mayRetry);
                     })
                     .map(this::exitCode)
-                    .orElseGet(() -> shutdown.isRequested() ? stopped() : skipped(run.skip()));
+                    .orElseGet(() -> afterSkip(run));
         } catch (RollcallException e) {
             return onError(storage.explained(e), withoutStore);
         }
+    }
+
+    private int afterSkip(CoordinatedRun run) {
+        if (cordons.isClosed()) {
+            cordons.warnIfUnused(run, start.plus(grace.orElseThrow()));
+        }
+        return shutdown.isRequested() ? stopped() : skipped(cordons.isClosed() ? Skip.CORDONED : run.skip());
     }
 
     /** Tells a person why the job did not run. It bypasses the log, which may go to syslog. Under cron, any text would cause a mail. */

@@ -20,6 +20,7 @@ import io.github.rollcall.clustercron.slot.SlotLength;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonCheck;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
@@ -66,6 +67,9 @@ public final class CronCheck {
             FleetChecks.add(list, aws, self, identity, cron.fleet(), cron.spread);
             if (cron.fleet().kind() == Fleet.Kind.asg && cron.gracePeriod().isEmpty()) {
                 list.report("--grace", missingGrace());
+            }
+            if (job.readsCordons()) {
+                CordonCheck.ofInstance(list, aws, self);
             }
             if (cron.protectFromScaleIn) {
                 ProtectionChecks.add(list, aws, self);

@@ -4,6 +4,7 @@ import io.github.rollcall.clustercron.command.CommandSettings;
 import io.github.rollcall.clustercron.command.CommandSettings.Feature;
 import io.github.rollcall.clustercron.command.JobCommand;
 import io.github.rollcall.clustercron.coordination.JobPlan;
+import io.github.rollcall.clustercron.election.Fleet;
 import io.github.rollcall.clustercron.history.Expectation;
 import io.github.rollcall.clustercron.history.Recording;
 import io.github.rollcall.clustercron.history.Trigger;
@@ -85,6 +86,13 @@ final class CronJob {
         Optional<String> digest =
                 command.isEmpty() ? Optional.empty() : Optional.of(Digests.of(String.join("\0", command.words()), 12));
         return new JobPlan(name(), slotAt(start), options.noOverlap, recording, digest, shift);
+    }
+
+    /** A cordoned node is no member of a load balancer, but stays in its group. Only a standby can take over its slot. */
+    boolean readsCordons() {
+        return options.fleet().kind() == Fleet.Kind.asg
+                && !options.now
+                && options.gracePeriod().isPresent();
     }
 
     private Trigger trigger() {

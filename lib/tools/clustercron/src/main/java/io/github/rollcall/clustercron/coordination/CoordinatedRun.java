@@ -20,6 +20,8 @@ import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -159,6 +161,19 @@ public final class CoordinatedRun {
     /** Returns why {@link #run} has skipped the job, unless a signal was the reason. */
     public Skip skip() {
         return skip;
+    }
+
+    /**
+     * Watches the slot of a skipped run, at most until its end. Returns true if it stays free although the job is neither paused nor running.
+     *
+     * @throws RollcallException if the store fails
+     */
+    public boolean staysUnusedUntil(Instant time) {
+        return claim.filter(own -> own.isFreeUntil(
+                                Collections.min(List.of(time, own.slot().end()))))
+                        .isPresent()
+                && !isPausedAsFarAsKnown()
+                && !isEarlierRunGoing();
     }
 
     /** Prepares the record of the run. Returns false if the command has already run under another setting for its slots. */

@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
 public enum Skip {
     NOT_MASTER("this node is not the master; --explain shows which node is"),
     NOT_IN_SERVICE("this node is not in service"),
+    CORDONED("this node is cordoned; --check shows by whom"),
     PAUSED("the job is paused"),
     SLOT_IS_TAKEN("the slot is taken; 'clustercron history' shows the run"),
     SLOT_IS_SCHEDULED("this run would take the slot, so the scheduled run would be skipped; add --now for an extra run,"
