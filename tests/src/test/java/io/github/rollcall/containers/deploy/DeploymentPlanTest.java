@@ -185,7 +185,7 @@ class DeploymentPlanTest {
                 List.of(replica),
                 List.of(replica),
                 List.of(),
-                new MemberStates(Map.of()),
+                new MemberStates(Map.of(), Map.of()),
                 SampleReplicas.request(null));
 
         assertSentences(plan.warnings(), "the provider db" + (isOld ? " & Compose 2.29.3 or later" : ""));

@@ -53,7 +53,7 @@ final class SampleReplicas {
                 readings.put(member, reading(member, state));
             }
         });
-        aws = new MemberStates(readings);
+        aws = new MemberStates(readings, Map.of());
     }
 
     private static MemberReading reading(Announcement member, String state) {

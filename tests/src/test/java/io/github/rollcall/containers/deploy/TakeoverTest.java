@@ -176,7 +176,7 @@ class TakeoverTest {
         return new HandoverRule(
                         List.of(announcing("route53", ports).read()),
                         List.of(announcing("route53", ports).created().read()),
-                        new MemberStates(Map.of()))
+                        new MemberStates(Map.of(), Map.of()))
                 .departingMembers()
                 .toList();
     }

@@ -2,6 +2,7 @@ package io.github.rollcall.membership.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Cordons;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.Balancer;
@@ -9,6 +10,7 @@ import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.membership.MemberKey;
 import io.github.rollcall.tool.internal.Wakeup;
 import java.time.Duration;
@@ -199,5 +201,58 @@ class KeyObserverTest {
         System.out.println("calls in 10 minutes: " + calm + ", and " + throttled + " while throttled");
         assertThat(calm).isLessThanOrEqualTo(55);
         assertThat(throttled).isLessThanOrEqualTo(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                TARGET,
+                "alb/us-east-1/ips/multiple/10.0.0.1:80",
+                "elb/us-east-1/web/multiple/i-1",
+                "route53/us-east-1/Z1/www.example.com/multiple/10.0.0.1"
+            })
+    void aCordonEndsTheWaitForReadinessButNotThatOfAHook(String key) {
+        aws.classic("web");
+        aws.ipTargetGroup("ips");
+        aws.zone("Z1");
+        aws.instance("i-1").addresses("10.0.0.1").cordon(Cordons.ofInstance());
+
+        String log = InProcess.logOf(() -> {
+            assertThat(observer.awaitSettled(parse(key), tenMinutes())).isTrue();
+            assertThat(time.elapsed()).isLessThan(seconds(30));
+            assertThat(observer.awaitInService(parse(key), tenMinutes())).isFalse();
+        });
+
+        assertThat(log).containsOnlyOnce(Cordons.ofInstance().describe()).doesNotContain("warning");
+        assertThat(aws.calls("DescribeInstances")).hasSizeLessThan(43);
+    }
+
+    @Test
+    void aCordonOfAnotherMemberEndsNoWait() {
+        aws.ipTargetGroup("ips");
+        aws.instance("i-1").cordon(Cordons.ofMembers(Placement.inGroup("api", "i-1", 9000)));
+        aws.instance("i-2").addresses("10.0.0.1").inVpc("vpc-other").cordon(Cordons.ofInstance());
+
+        assertThat(observer.awaitSettled(parse(TARGET), tenMinutes())).isFalse();
+        assertThat(observer.awaitSettled(parse("alb/us-east-1/ips/multiple/10.0.0.1"), tenMinutes()))
+                .isFalse();
+    }
+
+    @Test
+    void aDeniedReadOfCordonsIsLoggedOnceAndEndsNoWait() {
+        aws.deny("DescribeInstances");
+
+        String log = InProcess.logOf(() ->
+                assertThat(observer.awaitSettled(parse(TARGET), tenMinutes())).isFalse());
+
+        assertThat(log).containsOnlyOnce("cannot check whether a cordon");
+    }
+
+    @Test
+    void aMemberThatIsRegisteredInTimeNeedsNoReadOfCordons() {
+        time.after(seconds(3), () -> api.register(ONE));
+
+        assertThat(observer.awaitSettled(parse(TARGET), tenMinutes())).isTrue();
+        assertThat(aws.calls("DescribeInstances")).isEmpty();
     }
 }

@@ -6,7 +6,6 @@ import io.github.rollcall.lbmanager.announce.AnnounceDaemon;
 import io.github.rollcall.lbmanager.announce.AnnounceWaits;
 import io.github.rollcall.lbmanager.announce.AnnouncedKey;
 import io.github.rollcall.lbmanager.announce.ApiMemberSource;
-import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
@@ -18,6 +17,7 @@ import io.github.rollcall.membership.internal.DnsChangeLog;
 import io.github.rollcall.membership.internal.KeyHandover;
 import io.github.rollcall.membership.internal.KeyLinger;
 import io.github.rollcall.membership.internal.KeyObserver;
+import io.github.rollcall.membership.internal.MemberSource;
 import io.github.rollcall.membership.internal.Propagation;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Monitored;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Announcer implements Monitored {
     private final String text;
-    private final LoadBalancerApis apis;
+    private final MemberSource members;
     private final Shutdown shutdown;
     private final Lifecycle lifecycle;
     private final AnnounceWaits.LaunchHook launchHook;
@@ -61,7 +61,7 @@ public final class Announcer implements Monitored {
             Shutdown shutdown) {
         this(
                 text,
-                balancers.apis(),
+                new ApiMemberSource(balancers.apis(), balancers.clients()),
                 shutdown,
                 hooks.lifecycle(leave, balancers.identity(), balancers.clients()),
                 hooks.hasLaunchHook() ? AnnounceWaits.LaunchHook.WAITING : AnnounceWaits.LaunchHook.NONE);
@@ -69,13 +69,13 @@ public final class Announcer implements Monitored {
 
     private Announcer(
             String text,
-            LoadBalancerApis apis,
+            MemberSource members,
             Shutdown shutdown,
             Lifecycle lifecycle,
             AnnounceWaits.LaunchHook launchHook) {
         MemberKey.parse(text);
         this.text = text;
-        this.apis = apis;
+        this.members = members;
         this.shutdown = shutdown;
         this.lifecycle = lifecycle;
         this.launchHook = launchHook;
@@ -168,8 +168,7 @@ public final class Announcer implements Monitored {
         AnnounceDaemon running = new AnnounceDaemon(
                 new AnnouncedKey(etcd, configPath, text, waits.timing.ttl, waits.timing.resync),
                 KeyHandover.find(waits.variables(), etcd),
-                new KeyObserver(
-                        chosen.linger().learningFrom(new ApiMemberSource(apis)), DnsChangeLog.in(etcd, configPath)),
+                new KeyObserver(chosen.linger().learningFrom(members), DnsChangeLog.in(etcd, configPath)),
                 chosen,
                 lifecycle,
                 shutdown,

@@ -7,8 +7,10 @@ import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.BalancerType;
+import io.github.rollcall.membership.MemberKey;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ import software.amazon.awssdk.services.route53.Route53Client;
 @NullMarked
 public final class AwsMemberSource implements MemberSource {
     private final AwsClients aws;
+    private final KeyCordons cordons;
     private final Map<String, ElasticLoadBalancingClient> classic = new ConcurrentHashMap<>();
     private final Map<String, ElasticLoadBalancingV2Client> targetGroups = new ConcurrentHashMap<>();
     private final Map<String, Route53Client> route53 = new ConcurrentHashMap<>();
@@ -33,6 +36,7 @@ public final class AwsMemberSource implements MemberSource {
     /** Creates a source that makes no request yet. */
     public AwsMemberSource(AwsClients aws) {
         this.aws = aws;
+        this.cordons = new KeyCordons(aws, this::find);
     }
 
     @Override
@@ -62,6 +66,11 @@ public final class AwsMemberSource implements MemberSource {
     @Override
     public boolean isInSync(BalancerKey name, String changeId) {
         return Route53Reads.isInSync(route53(name), changeId);
+    }
+
+    @Override
+    public Optional<Cordon> cordon(MemberKey key) {
+        return cordons.covering(key);
     }
 
     private ElasticLoadBalancingClient classic(BalancerKey key) {

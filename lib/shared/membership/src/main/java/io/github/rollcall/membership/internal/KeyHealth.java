@@ -3,6 +3,8 @@ package io.github.rollcall.membership.internal;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.internal.HealthSource;
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.TrafficState;
 import io.github.rollcall.loadbalancer.internal.WaitResult;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.BalancerType;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.NullMarked;
 final class KeyHealth implements HealthSource {
     /** lbmanager deregisters a member within seconds. After this time, the operator is told that it has not. */
     private static final Duration DEREGISTRATION_PATIENCE = Duration.ofSeconds(30);
+
+    /** lbmanager registers a member within seconds, and AWS shows that late. After this time, a cordon may be the cause. */
+    private static final Duration REGISTRATION_PATIENCE = TrafficRule.VISIBLE_WITHIN;
 
     private final DnsChangeLog.Kind change;
     private final BalancerKey key;
@@ -73,7 +78,20 @@ final class KeyHealth implements HealthSource {
         }
         last = read;
         read.ifPresentOrElse(members -> members.forEach(this::note), () -> warnOnce(MemberReader.MISSING));
-        return read;
+        return read.map(members -> members.stream().map(this::withCordon).toList());
+    }
+
+    /** A cordoned member counts as unused, because it gets no traffic until an operator changes something. */
+    private MemberHealth withCordon(MemberHealth health) {
+        boolean isOverdue = change == DnsChangeLog.Kind.ADDITION
+                && (health.state() == MemberHealth.State.ABSENT || health.state() == MemberHealth.State.DRAINING)
+                && timeline.since(start).compareTo(REGISTRATION_PATIENCE) >= 0;
+        return !isOverdue
+                ? health
+                : source.cordon(new MemberKey(key, health.member()))
+                        .map(cordon ->
+                                new MemberHealth(health.member(), MemberHealth.State.UNUSED, cordon.describe(), ""))
+                        .orElse(health);
     }
 
     private void note(MemberHealth health) {
@@ -103,7 +121,7 @@ final class KeyHealth implements HealthSource {
 
     @Override
     public Optional<WaitResult> confirm(WaitResult.Reached shown) {
-        if (key.type() != BalancerType.ROUTE53) {
+        if (key.type() != BalancerType.ROUTE53 || shown.state() == TrafficState.UNUSED) {
             return Optional.of(shown);
         }
         if (propagation.isEmpty()) {

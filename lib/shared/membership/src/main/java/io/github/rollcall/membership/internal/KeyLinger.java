@@ -4,8 +4,10 @@ import io.github.rollcall.lifecycle.internal.TargetKind;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.NetworkGroups;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.BalancerType;
+import io.github.rollcall.membership.MemberKey;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -96,6 +98,11 @@ public final class KeyLinger {
         @Override
         public Optional<Set<Member>> addresses(BalancerKey name) {
             return source.addresses(name);
+        }
+
+        @Override
+        public Optional<Cordon> cordon(MemberKey key) {
+            return source.cordon(key);
         }
 
         @Override

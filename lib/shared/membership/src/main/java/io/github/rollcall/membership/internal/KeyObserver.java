@@ -50,7 +50,7 @@ public final class KeyObserver {
         return awaitAddition(state -> state == TrafficState.IN_SERVICE, keys, period);
     }
 
-    /** Waits until every member is in service, or is registered where no traffic can arrive. This must not complete a hook. */
+    /** Waits until every member is in service, cordoned, or registered where no traffic can arrive. This must not complete a hook. */
     public boolean awaitSettled(Collection<MemberKey> keys, Period period) {
         return awaitAddition(state -> state == TrafficState.IN_SERVICE || state == TrafficState.UNUSED, keys, period);
     }

@@ -2,7 +2,9 @@ package io.github.rollcall.membership.internal;
 
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.membership.BalancerKey;
+import io.github.rollcall.membership.MemberKey;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Optional;
 import java.util.Set;
@@ -19,4 +21,9 @@ public interface MemberSource {
 
     /** Returns true if Route 53 reports a change as {@code INSYNC}. */
     boolean isInSync(BalancerKey name, String changeId);
+
+    /** Returns the cordon that is known to keep the member of a key out. It does not throw if a request fails. */
+    default Optional<Cordon> cordon(MemberKey key) {
+        return Optional.empty();
+    }
 }

@@ -10,6 +10,7 @@ import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.loadbalancer.internal.DrainLimits;
 import io.github.rollcall.loadbalancer.internal.TargetCheck;
 import io.github.rollcall.loadbalancer.internal.TargetChecks;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonCheck;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.internal.AwsMemberSource;
 import io.github.rollcall.membership.internal.Route53Permissions;
@@ -53,6 +54,7 @@ public final class ObservedBalancerChecks {
             TargetChecks targets = new TargetChecks(rows, aws);
             balancers.forEach((label, key) -> {
                 Optional<String> region = Optional.of(key.region());
+                CordonCheck.ofRegion(rows, aws, region);
                 switch (key.type()) {
                     case ALB ->
                         observe(

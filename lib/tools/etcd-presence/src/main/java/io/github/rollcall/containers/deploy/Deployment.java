@@ -87,11 +87,13 @@ public final class Deployment {
         int total = host.replicas().size();
         service.requireThatNothingStops(total);
         log.info("starting the new replicas");
+        boolean isVerified = service.isVerified(handover.plan().created())
+                && handover.plan().aws().cordons().isEmpty();
         host.start(total);
         wait.until(
                 () -> handover.replacement(observe(handover)),
                 service.request().overlap(),
-                "the new replicas are " + (service.isVerified(handover.plan().created()) ? "in service" : "healthy"));
+                "the new replicas are " + (isVerified ? "in service" : "healthy"));
     }
 
     /** Renames one replica at a time, because lbmanager's {@code --max-removals} could hold back a larger change. */

@@ -57,7 +57,8 @@ record HandoverRule(List<Replica> going, List<Replica> staying, MemberStates aws
     }
 
     /**
-     * Requires that the staying replicas work, and are in service in all their targets.
+     * Requires that the staying replicas work, and are in service in all their targets. A cordoned member need not be, as long as no
+     * going replica is registered in its target.
      *
      * @param count the number of replicas that must stay
      * @param idle the targets that were idle before the release started. A target counts again if a going replica has recovered.
@@ -68,9 +69,16 @@ record HandoverRule(List<Replica> going, List<Replica> staying, MemberStates aws
         }
         Stream<Clearance> inAws = Replica.members(staying).stream()
                 .filter(member -> !idle.contains(member.balancerName()) || mayServe(member.balancerName()))
+                .filter(member -> !aws.isCordoned(member) || mayBeRegistered(member.balancerName()))
                 .map(member -> expect(
                         member, "", aws.is(member, State.INITIAL) ? IF_STARTING : IF_NOT_IN_SERVICE, State.IN_SERVICE));
         return Clearance.ofAll(Stream.concat(staying.stream().map(HandoverRule::health), inAws));
+    }
+
+    private boolean mayBeRegistered(String target) {
+        return members(going, staying)
+                .anyMatch(member ->
+                        member.balancerName().equals(target) && !aws.is(member, State.ABSENT, State.DRAINING));
     }
 
     private static Clearance health(Replica replica) {

@@ -4,6 +4,7 @@ import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
 import io.github.rollcall.containers.discovery.Announcement;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.membership.internal.MemberReading;
 import io.github.rollcall.membership.internal.MemberSource;
 import io.github.rollcall.tool.RollcallException;
@@ -16,13 +17,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** The states that AWS has reported for some members. The members of an unverified target are left out. */
+/**
+ * The states that AWS has reported for some members. The members of an unverified target are left out.
+ *
+ * @param cordons has the members that a cordon keeps out of a target in which none of these members is registered
+ */
 @NullMarked
-record MemberStates(Map<Announcement, MemberReading> readings) {
-    /** Reads each load balancer once. */
+record MemberStates(Map<Announcement, MemberReading> readings, Map<Announcement, Cordon> cordons) {
+    /** Reads each load balancer once. A deployment on a host that serves reads no cordon. */
     static MemberStates read(MemberSource aws, Stream<Announcement> members) {
         Map<Announcement, MemberReading> readings = new HashMap<>();
+        Map<Announcement, Cordon> cordons = new HashMap<>();
         members.distinct()
                 .collect(Collectors.groupingBy(one -> one.member().balancer(), LinkedHashMap::new, Collectors.toList()))
                 .forEach((balancer, group) -> {
@@ -31,8 +38,20 @@ record MemberStates(Map<Announcement, MemberReading> readings) {
                     Iterator<MemberReading> results =
                             MemberReading.of(aws, balancer, wanted).iterator();
                     group.forEach(one -> readings.put(one, results.next()));
+                    if (group.stream().map(readings::get).allMatch(MemberStates::isOut)) {
+                        group.forEach(one -> aws.cordon(one.member()).ifPresent(cordon -> cordons.put(one, cordon)));
+                    }
                 });
-        return new MemberStates(readings);
+        return new MemberStates(readings, cordons);
+    }
+
+    private static boolean isOut(@Nullable MemberReading reading) {
+        return reading instanceof MemberReading.Known known
+                && List.of(State.ABSENT, State.DRAINING).contains(known.health().state());
+    }
+
+    boolean isCordoned(Announcement member) {
+        return cordons.containsKey(member);
     }
 
     boolean covers(Announcement member) {

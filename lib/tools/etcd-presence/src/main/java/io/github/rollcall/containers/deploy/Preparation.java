@@ -83,6 +83,7 @@ final class Preparation {
             throw DeploymentPlan.refused("the release was refused, and no replica was started or stopped", "");
         }
         plan.warnings().forEach(objections);
+        warnOfCordons(plan);
         LingerRule linger = service.lingerFor(plan.departures());
         plan.departures().forEach(member -> linger.lateRequests(member).ifPresent(objections));
         warnOfClients(!Replica.members(plan.old()).isEmpty());
@@ -103,6 +104,15 @@ final class Preparation {
 
     private Predicate<Replica> isCreated() {
         return not(Replica.among(existing)).and(one -> one.state() == Replica.State.CREATED);
+    }
+
+    private void warnOfCordons(DeploymentPlan plan) {
+        plan.aws().cordons().entrySet().stream()
+                .map(entry -> entry.getKey().balancerName() + " cannot verify the release, because this host is "
+                        + entry.getValue().describe())
+                .distinct()
+                .sorted()
+                .forEach(problem -> objections.accept(Objection.warning("cordons", problem, "")));
     }
 
     /** An announced client of a service that is not announced is probably its proxy. */

@@ -1,5 +1,6 @@
 package io.github.rollcall.lbmanager.announce;
 
+import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.lbmanager.api.DnsApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
@@ -8,7 +9,10 @@ import io.github.rollcall.lbmanager.api.MemberSnapshot;
 import io.github.rollcall.lbmanager.reconcile.Observation;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.membership.BalancerKey;
+import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.membership.internal.KeyCordons;
 import io.github.rollcall.membership.internal.MemberSource;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Optional;
@@ -19,9 +23,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ApiMemberSource implements MemberSource {
     private final LoadBalancerApis apis;
+    private final KeyCordons cordons;
 
-    public ApiMemberSource(LoadBalancerApis apis) {
+    public ApiMemberSource(LoadBalancerApis apis, AwsClients aws) {
         this.apis = apis;
+        this.cordons = new KeyCordons(aws, this::find);
     }
 
     @Override
@@ -53,5 +59,10 @@ public final class ApiMemberSource implements MemberSource {
     @Override
     public boolean isInSync(BalancerKey name, String changeId) {
         return ((DnsApi) apis.of(LoadBalancerId.of(name))).isInSync(changeId);
+    }
+
+    @Override
+    public Optional<Cordon> cordon(MemberKey key) {
+        return cordons.covering(key);
     }
 }

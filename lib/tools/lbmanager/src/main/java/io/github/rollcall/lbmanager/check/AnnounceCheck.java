@@ -24,6 +24,7 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.DrainLimits;
 import io.github.rollcall.loadbalancer.internal.TargetCheck;
 import io.github.rollcall.loadbalancer.internal.TargetChecks;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonCheck;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.membership.MemberKey;
@@ -178,6 +179,9 @@ public final class AnnounceCheck {
                         .map(actual -> Finding.ok(
                                 "can be read; registered: " + actual.members().size()))
                         .orElseGet(() -> BalancerChecks.missing(id)));
+        if (needsAws()) {
+            CordonCheck.ofRegion(list, account, Optional.of(key.balancer().region()));
+        }
         if (id.kind() == LoadBalancerId.Kind.ROUTE53) {
             if (needsAws()) {
                 list.add(
