@@ -17,7 +17,7 @@
  *       {@code RegistrationStagesTest}.
  *   <li>A process undoes its predecessor's deregistration, whatever a read says: {@code DepartureMark}, {@code DepartureReversal}.
  *       Tested by {@code ReturnAfterDepartureTest}.
- *   <li>A cordoned member is never registered: {@code Target.register}, {@code CordonWatch}. Tested by {@code CordonedHostTest},
+ *   <li>A cordoned member is never registered: {@code Target.register}, {@code OwnCordons}. Tested by {@code CordonedHostTest},
  *       {@code CordonCampaignTest}.
  *   <li>A second restart during an outage of AWS is recognized: {@code OutageMark}. Tested by {@code RestartInOutageTest}.
  *   <li>Which processes of the command a stop signals, and in which order: {@code DescendantRule}. Tested by

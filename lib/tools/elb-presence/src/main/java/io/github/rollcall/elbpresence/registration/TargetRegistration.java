@@ -3,9 +3,9 @@ package io.github.rollcall.elbpresence.registration;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.Polling;
 import io.github.rollcall.aws.internal.SingleAttempt;
-import io.github.rollcall.elbpresence.targets.CordonWatch;
 import io.github.rollcall.elbpresence.targets.Failure;
 import io.github.rollcall.elbpresence.targets.Failure.Contact;
+import io.github.rollcall.elbpresence.targets.OwnCordons;
 import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.lifecycle.internal.Period;
@@ -184,7 +184,7 @@ public final class TargetRegistration implements Activity {
         }
         cordon = target.cordon();
         failure = null;
-        return CordonWatch.POLL;
+        return OwnCordons.POLL;
     }
 
     /** Follows the end of a drain, and keeps the status page current. Nothing depends on this health, so a failure is harmless. */

@@ -4,7 +4,7 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.Polling;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.elbpresence.targets.AddressLookup;
-import io.github.rollcall.elbpresence.targets.CordonWatch;
+import io.github.rollcall.elbpresence.targets.OwnCordons;
 import io.github.rollcall.elbpresence.targets.Target;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome.Drained;
@@ -49,7 +49,7 @@ public final class TargetSet {
     private final Supplier<InstanceIdentity> identity;
     private final Map<String, String> environment;
     private final Timeline timeline;
-    private final CordonWatch cordons;
+    private final OwnCordons cordons;
     private final ChangeHistory changes = new ChangeHistory();
     private final OtherPorts otherPorts = new OtherPorts();
     private final Map<String, Target> byKey = new LinkedHashMap<>();
@@ -61,7 +61,7 @@ public final class TargetSet {
         this.aws = aws;
         this.identity = identity;
         this.timeline = timeline;
-        this.cordons = new CordonWatch(aws, identity, environment, timeline);
+        this.cordons = new OwnCordons(aws, identity, environment, timeline);
     }
 
     public void add(List<String> names, List<TargetGroupClient.Ref> groups) {
@@ -93,7 +93,7 @@ public final class TargetSet {
         return List.copyOf(byKey.values());
     }
 
-    public CordonWatch cordons() {
+    public OwnCordons cordons() {
         return cordons;
     }
 

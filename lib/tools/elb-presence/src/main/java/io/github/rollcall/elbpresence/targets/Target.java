@@ -88,7 +88,7 @@ public final class Target {
      *
      * @param label the name in logs and metrics: {@code elb/NAME} or {@code tg/NAME:PORT}
      * @param finder looks up the load balancer
-     * @param cordons reads the cordon that covers a member, as {@link CordonWatch#covering} does
+     * @param cordons reads the cordon that covers a member, as {@link OwnCordons#covering} does
      * @param environment names the unit's state folder
      */
     public Target(

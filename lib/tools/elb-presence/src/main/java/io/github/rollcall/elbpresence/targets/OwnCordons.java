@@ -23,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
  * other failure, the last known cordons apply. Thread-safe.
  */
 @NullMarked
-public final class CordonWatch {
+public final class OwnCordons {
     /** A cordoned member's cordon is read this often. */
     public static final Duration POLL = Duration.ofSeconds(15);
 
@@ -46,8 +46,8 @@ public final class CordonWatch {
     private boolean warnsOfDenial;
     private boolean isFailureLogged;
 
-    /** Creates the watch without making a request. */
-    public CordonWatch(
+    /** Creates the object without making a request. */
+    public OwnCordons(
             AwsClients aws, Supplier<InstanceIdentity> identity, Map<String, String> environment, Timeline timeline) {
         this.timeline = timeline;
         this.source = new HostCordons(
