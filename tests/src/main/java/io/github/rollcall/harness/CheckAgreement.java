@@ -29,6 +29,9 @@ public final class CheckAgreement<S extends CheckAgreement.SetUp> {
     private static final Pattern STUCK = Pattern.compile(
             "refused by AWS|not found|denied|does not exist|cannot be reached|not accepted|no listener");
 
+    /** A daemon continues after this warning. */
+    private static final String CORDONS_IGNORED = "warning: cordons are ignored.*";
+
     /** The servers and the command line of one case. */
     public interface SetUp extends AutoCloseable {
         /** Returns the command line with these options before any command that the tool runs. */
@@ -184,7 +187,8 @@ public final class CheckAgreement<S extends CheckAgreement.SetUp> {
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> goal.getAsBoolean()
                         || !run.isAlive()
-                        || STUCK.matcher(run.err()).find());
+                        || STUCK.matcher(run.err().replaceAll(CORDONS_IGNORED, ""))
+                                .find());
     }
 
     private static void require(boolean isTrue, String problem) {

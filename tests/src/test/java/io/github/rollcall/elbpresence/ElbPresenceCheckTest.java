@@ -401,7 +401,7 @@ class ElbPresenceCheckTest {
     }
 
     @Test
-    void missingEc2ActionsAreOneWarning() {
+    void missingEc2ActionsAreOneWarningBesideThatForCordons() {
         iam.enforce(IamPolicy.of("elb-presence").withoutService("ec2"));
 
         CheckReport report = CheckReport.of(check("--elb", "web", "--target-group", "api", "--register-only")
@@ -409,9 +409,11 @@ class ElbPresenceCheckTest {
 
         assertThat(report.exit()).isZero();
         assertThat(report.with("warning"))
-                .singleElement()
-                .asString()
-                .contains("ec2:DescribeVpcs", "ec2:DescribeAccountAttributes");
+                .extracting(CheckReport.Row::check)
+                .containsExactly("EC2 prerequisites", "cordons");
+        assertThat(report.row("EC2 prerequisites").detail())
+                .contains("ec2:DescribeVpcs", "ec2:DescribeAccountAttributes")
+                .doesNotContain("ec2:DescribeInstances");
     }
 
     @Test
