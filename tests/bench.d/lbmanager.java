@@ -13,6 +13,7 @@
 //DEPS software.amazon.awssdk:ec2
 //DEPS software.amazon.awssdk:route53
 //DEPS software.amazon.awssdk:s3
+//DEPS software.amazon.awssdk:sts
 //DEPS software.amazon.awssdk:url-connection-client
 //DEPS io.prometheus:prometheus-metrics-core
 //DEPS io.prometheus:prometheus-metrics-exposition-textformats
