@@ -67,7 +67,8 @@ class StatusBench {
     private static Measurements speed(int runs) {
         Map<String, ToolRunner> ways = ToolRunner.ways("rollcall");
         Map<String, ToolRunner> contestants = new LinkedHashMap<>();
-        contestants.put(BOTO3, ToolRunner.command("python3", "-c", BOTO3_STATUS));
+        contestants.put(
+                BOTO3, ToolRunner.command("python3", "-c", BOTO3_STATUS).env("AWS_DEFAULT_REGION", StrictAws.REGION));
         ways.forEach((name, tool) -> contestants.put(name, status(tool)));
         Measurements measured = new Measurements();
         // One run fits into the burst that AWS allows, but several runs in a row do not.
