@@ -92,13 +92,16 @@ class RollcallStatusServersTest {
         try (StrictAws aws = StrictAws.inRealTime()) {
             aws.targetGroup("web").with("i-1");
 
-            Run run = status(aws, Ports.hostAndPort()).args("--store", "etcd").run();
+            Run run = status(aws, Ports.hostAndPort() + "," + Ports.hostAndPort())
+                    .args("--store", "etcd")
+                    .run();
 
             assertThat(run.out())
                     .containsPattern("load balancers +ok ")
                     .containsPattern("jobs +not read ")
                     .containsPattern("etcd +not read ")
                     .containsPattern("keys +not read ");
+            assertThat(run.err()).as("no subject tries the endpoints in turn").isEmpty();
             assertThat(run.exit()).as("%s", run).isEqualTo(69);
         }
     }

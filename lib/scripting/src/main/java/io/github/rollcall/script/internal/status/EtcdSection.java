@@ -3,7 +3,6 @@ package io.github.rollcall.script.internal.status;
 import static io.github.rollcall.script.internal.status.StatusSection.count;
 
 import com.google.gson.JsonObject;
-import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdMaintenance;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdOptions;
@@ -11,11 +10,11 @@ import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.health.MemberCondition;
 import io.github.rollcall.etcdcluster.health.MemberProbe;
 import io.github.rollcall.etcdcluster.health.QuorumOutlook;
+import io.github.rollcall.script.internal.status.EtcdContacts.Contact;
 import io.github.rollcall.script.internal.status.StatusSection.Remark;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Diagnosis;
-import io.github.rollcall.tool.internal.Retry;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,35 +25,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Reports the members and alarms of etcd by the rules of etcd-watch. Its timeouts add up to less than 15 seconds. */
 @NullMarked
 final class EtcdSection {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
-
-    /** What a configured endpoint has responded. */
-    private record Contact(URI url, long memberId, List<EtcdMember> members) {}
 
     private EtcdSection() {}
 
-    static EtcdConnection connect(StatusOptions options) {
-        return options.etcd().connect(TIMEOUT);
-    }
-
-    /** The first request of a process can time out on a busy computer. A third attempt would exceed the 15 seconds. */
-    static <T> T twice(Supplier<T> request) {
-        return Retry.withBackoff(Duration.ofMillis(200), Duration.ofMillis(200))
-                .atMost(2)
-                .get(request);
-    }
-
-    static StatusSection read(EtcdOptions etcd, Executor threads) {
-        List<Contact> contacts = twice(() -> anyOf(etcd.endpoints(), url -> contact(etcd, url), threads));
+    static StatusSection read(EtcdOptions etcd, EtcdContacts endpoints, Executor threads) {
+        List<Contact> contacts = endpoints.all();
+        List<URI> urls = contacts.stream().map(Contact::url).toList();
         List<EtcdMember> members = contacts.getFirst().members().stream()
                 .map(member -> withEndpoints(member, contacts))
                 .sorted(Comparator.comparing(EtcdMember::label))
@@ -63,8 +46,7 @@ final class EtcdSection {
         CompletableFuture<Set<String>> alarms = CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return anyOf(contacts, contact -> alarms(etcd, contact.url()), threads)
-                                .getFirst();
+                        return endpoints.anyOf(urls, url -> alarms(etcd, url)).getFirst();
                     } catch (RollcallException e) {
                         failures.add(Diagnosis.prefixed("cannot read the alarms", e));
                         return Set.of();
@@ -78,38 +60,10 @@ final class EtcdSection {
         }
     }
 
-    private static Contact contact(EtcdOptions etcd, URI url) {
-        try (EtcdConnection member = etcd.connectToMember(url, TIMEOUT)) {
-            return new Contact(
-                    url,
-                    member.cluster().status().memberId(),
-                    member.cluster().members().members());
-        }
-    }
-
     private static Set<String> alarms(EtcdOptions etcd, URI url) {
         try (EtcdMaintenance member = new EtcdMaintenance(etcd, url, PROBE_TIMEOUT)) {
             return member.alarms();
         }
-    }
-
-    /** Makes the requests concurrently, and returns the successful results. It fails only if all of them fail. */
-    private static <A, T> List<T> anyOf(List<A> targets, Function<A, T> request, Executor threads) {
-        List<T> results = new ArrayList<>();
-        List<RollcallException> failures = new ArrayList<>();
-        for (CompletableFuture<T> result : targets.stream()
-                .map(target -> CompletableFuture.supplyAsync(() -> request.apply(target), threads))
-                .toList()) {
-            try {
-                results.add(FleetStatus.join(result));
-            } catch (RollcallException e) {
-                failures.add(e);
-            }
-        }
-        if (results.isEmpty()) {
-            throw failures.getFirst();
-        }
-        return results;
     }
 
     /** A laptop may reach a member only through a tunnel, and not at the URL that the member advertises. */

@@ -67,15 +67,16 @@ public final class FleetStatus {
 
     private StatusOutput read(List<String> fleets) {
         RegionReader reader = new RegionReader(aws, threads);
+        EtcdContacts endpoints = new EtcdContacts(options.etcd(), threads);
         boolean hasEtcd = options.hasEtcd();
         // These are lambdas instead of method references, so that a subject that is not configured loads no classes.
-        var jobs = startIf(options.hasStore(), () -> JobSection.read(options, aws));
-        var etcd = startIf(hasEtcd, () -> EtcdSection.read(options.etcd(), threads));
+        var jobs = startIf(options.hasStore(), () -> JobSection.read(options, aws, endpoints));
+        var etcd = startIf(hasEtcd, () -> EtcdSection.read(options.etcd(), endpoints, threads));
         var backups = startIf(options.hasBackups(), () -> BackupSection.read(options, aws));
         var keys = startIf(hasEtcd, () -> {
             reader.limitRequests(LoadBalancerId.Kind.ALB);
             reader.limitRequests(LoadBalancerId.Kind.ELB);
-            return KeySection.read(options, aws);
+            return KeySection.read(options, aws, endpoints);
         });
 
         RegionReader.Result result = reader.read(fleets, options::self);

@@ -20,13 +20,13 @@ import org.jspecify.annotations.NullMarked;
 final class JobSection {
     private JobSection() {}
 
-    static StatusSection read(StatusOptions options, AwsClients aws) {
+    static StatusSection read(StatusOptions options, AwsClients aws, EtcdContacts endpoints) {
         StoreChoice choice = options.store();
         if (choice instanceof StoreChoice.S3) {
-            return read(choice.open(() -> EtcdSection.connect(options), () -> aws, Timeline.system()));
+            return read(choice.open(endpoints::connect, () -> aws, Timeline.system()));
         }
-        try (EtcdConnection etcd = EtcdSection.connect(options)) {
-            return EtcdSection.twice(() -> read(choice.open(() -> etcd, () -> aws, Timeline.system())));
+        try (EtcdConnection etcd = endpoints.connect()) {
+            return read(choice.open(() -> etcd, () -> aws, Timeline.system()));
         }
     }
 

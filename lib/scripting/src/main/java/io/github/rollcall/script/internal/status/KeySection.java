@@ -27,11 +27,11 @@ import org.jspecify.annotations.NullMarked;
 /** Compares lbmanager's keys with the load balancers by the rules of {@code lbmanager plan}. */
 @NullMarked
 record KeySection(Survey survey, List<PlanReport> plans, String path, String region) {
-    static KeySection read(StatusOptions options, AwsClients aws) {
+    static KeySection read(StatusOptions options, AwsClients aws, EtcdContacts endpoints) {
         ManagerOptions.Changes changes = options.changes();
         String path = options.configPath();
-        try (EtcdConnection etcd = EtcdSection.connect(options)) {
-            Survey survey = EtcdSection.twice(() -> new Survey(etcd, path, ManagerOptions.LoadBalancers.of(aws)));
+        try (EtcdConnection etcd = endpoints.connect()) {
+            Survey survey = new Survey(etcd, path, ManagerOptions.LoadBalancers.of(aws));
             return new KeySection(survey, survey.plans(changes), path, aws.region());
         }
     }
