@@ -404,7 +404,8 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
 
         assertThat(elbPresence("--register-only", "--elb", "web").run().exit()).isEqualTo(77);
 
-        assertThat(aws.calls(ANY)).isOne();
+        assertThat(aws.calls("DescribeInstances")).isOne();
+        assertThat(aws.calls(ANY)).isEqualTo(2);
     }
 
     @Test
