@@ -45,8 +45,8 @@ final class RegionReader {
     /** Each concurrent request needs its own TLS handshake, so more of them would not be faster. */
     private static final int CONCURRENT_REQUESTS = 8;
 
-    /** "Request throttling for the Elastic Load Balancing API" documents this rate. */
-    private static final int REQUESTS_PER_SECOND = 10;
+    /** AWS allows an account 10 requests per second. At that rate, AWS would throttle this command and the account's daemons. */
+    private static final int REQUESTS_PER_SECOND = 9;
 
     /** Other programs share the account's request limit. */
     private static final Duration THROTTLING_PATIENCE = Duration.ofSeconds(10);
