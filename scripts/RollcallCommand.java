@@ -6,6 +6,8 @@
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
+import io.github.rollcall.script.internal.commands.ChangeOptions;
+import io.github.rollcall.script.internal.commands.FleetCommands;
 import io.github.rollcall.script.internal.status.FleetStatus;
 import io.github.rollcall.script.internal.status.FleetStatus.Format;
 import io.github.rollcall.script.internal.status.StatusOptions;
@@ -24,11 +26,16 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalanci
         header = "Shows and changes a fleet from your own computer.",
         customSynopsis = "rollcall [COMMAND] [OPTIONS]",
         description = {
-            "%nA FLEET is elb/NAME, tg/NAME[:PORT], a target group's ARN or asg/NAME. A bare NAME works if only one load"
+            "%nA HOST is an instance ID, a private address or a Name tag. A FLEET is elb/NAME, tg/NAME[:PORT], a target group's ARN or asg/NAME. A bare NAME works if only one load"
                     + " balancer or target group has it.",
             "The default command is status. 'rollcall COMMAND --help' shows the options of a command."
         },
-        subcommands = {RollcallCommand.Status.class},
+        subcommands = {
+            RollcallCommand.Status.class,
+            RollcallCommand.TakeOut.class,
+            RollcallCommand.PutBack.class,
+            RollcallCommand.Roll.class
+        },
         exitCodeList = {
             "0:success",
             "2:status found a problem",
@@ -36,11 +43,16 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalanci
             "65:a key or a job's status is malformed",
             "69:AWS or etcd is unreachable",
             "70:internal error",
-            "75:throttled, or timed out",
+            "75:refused for now, throttled or timed out; the command of a roll failed",
             "77:access was denied by AWS or etcd",
             "78:a name is unknown or ambiguous, or the configuration is invalid"
         },
-        footer = {"  rollcall status", "  rollcall status tg/web --all"})
+        footer = {
+            "  rollcall status",
+            "  rollcall take-out web-3 --reason \"bad disk\"",
+            "  rollcall put-back web-3",
+            "  rollcall roll tg/web -- ssh {ip} sudo ./deploy"
+        })
 class RollcallCommand extends Tool {
     public static void main(String... args) {
         AwsClients.prepare(ElasticLoadBalancingV2Client::builder);
@@ -89,6 +101,103 @@ class RollcallCommand extends Tool {
         public Integer call() {
             Format text = all ? Format.ALL_MEMBERS : Format.SUMMARY;
             return new FleetStatus(subjects, aws.clients()).print(fleets, json ? Format.JSON : text, System.out);
+        }
+    }
+
+    /** A subcommand that changes the fleet. */
+    abstract static class Change extends Tool {
+        @Mixin
+        private final ChangeOptions change = new ChangeOptions();
+
+        @Mixin
+        private final AwsOptions.WithProfile aws = new AwsOptions.WithProfile();
+
+        FleetCommands commands() {
+            return new FleetCommands(aws, change, System.out);
+        }
+    }
+
+    @Command(
+            name = "take-out",
+            header = "Drains a host from every load balancer, and keeps it out until put-back.",
+            description = "%nIt writes a cordon into the instance's tags, which colleagues and Rollcall's tools obey.",
+            exitCodeList = {
+                "0:the host is cordoned and drained",
+                "64:invalid option",
+                "69, 77:AWS is unreachable; access denied",
+                "70:internal error",
+                "75:it is the last healthy member, or the drain failed and was undone",
+                "78:HOST is unknown or ambiguous, or cannot be cordoned"
+            },
+            footer = "  rollcall take-out web-3 --reason \"bad disk\"")
+    static class TakeOut extends Change {
+        @Parameters(paramLabel = "HOST", description = "An instance ID, a private address or a Name tag.")
+        private String host = "";
+
+        @Option(names = "--reason", paramLabel = "TEXT", description = "Why the host is out. Colleagues see it.")
+        private String reason = "";
+
+        @Option(names = "--accept-outage", description = "Also take out the last healthy member of a load balancer.")
+        private boolean acceptsOutage;
+
+        @Override
+        public Integer call() {
+            return commands().takeOut(host, reason, acceptsOutage);
+        }
+    }
+
+    @Command(
+            name = "put-back",
+            header = "Ends the cordons of a host, and waits until it is in service.",
+            exitCodeList = {
+                "0:the host is back, or had no cordon",
+                "64:invalid option",
+                "69, 77:AWS is unreachable; access denied",
+                "70:internal error",
+                "75:it is not in service in time, or a running script has cordoned it",
+                "78:HOST is unknown or ambiguous"
+            },
+            footer = "  rollcall put-back web-3")
+    static class PutBack extends Change {
+        @Parameters(paramLabel = "HOST", description = "An instance ID, a private address or a Name tag.")
+        private String host = "";
+
+        @Override
+        public Integer call() {
+            return commands().putBack(host);
+        }
+    }
+
+    @Command(
+            name = "roll",
+            header = "Runs a command for one host at a time, while that host is drained.",
+            description =
+                    "%nIt stops at the first command that fails, and leaves that host out. The next roll, from any computer,"
+                            + " starts with that host. It skips a host that somebody has taken out. Put options before FLEET.",
+            exitCodeList = {
+                "0:every host that is still registered has had the command",
+                "64:invalid option",
+                "69, 77:AWS is unreachable; access denied",
+                "70:internal error",
+                "75:the command failed, a host is not healthy, or another roll is running",
+                "78:FLEET is unknown, ambiguous or empty"
+            },
+            footer = "  rollcall roll tg/web -- ssh {ip} sudo ./deploy")
+    static class Roll extends Change {
+        @Parameters(index = "0", paramLabel = "FLEET", description = "NAME, elb/NAME, tg/NAME[:PORT] or asg/NAME.")
+        private String fleet = "";
+
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                paramLabel = COMMAND,
+                description =
+                        "The command, without a shell. {} is the member's ID or address, and {ip} its private address.")
+        private List<String> command = List.of();
+
+        @Override
+        public Integer call() {
+            return commands().roll(fleet, command);
         }
     }
 }

@@ -54,7 +54,7 @@ public final class InProcess implements ToolCommand {
         return of(() -> tool(tool));
     }
 
-    /** A tool by its script: {@code drain-node.java} has the class {@code DrainNode}. */
+    /** A tool by its script: {@code etcd-hosts.java} has the class {@code EtcdHosts}. */
     public static InProcess script(Path script) {
         return of(() -> made(SCRIPTS.computeIfAbsent(script, InProcess::compiled)));
     }

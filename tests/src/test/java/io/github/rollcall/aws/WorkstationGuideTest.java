@@ -35,8 +35,8 @@ class WorkstationGuideTest extends SignInScene {
     private void standInForDownloads() throws IOException {
         Programs.write(
                 home.resolve("jbang"),
-                "#!/bin/sh\ntool=$1\nshift\ncase $tool in\nshell@OWNER/REPO/catalog) %s ;;\nclustercron@OWNER/REPO/catalog) %s ;;\nesac\nexit 2\n"
-                        .formatted(start("Shell"), start("ClusterCron")));
+                "#!/bin/sh\ntool=$1\nshift\ncase $tool in\nshell@OWNER/REPO/catalog) %s ;;\nrollcall@OWNER/REPO/catalog) %s ;;\nesac\nexit 2\n"
+                        .formatted(start("Shell"), start("RollcallCommand")));
         Programs.write(home.resolve("bin/curl"), "#!/bin/sh\necho '[ \"$*\" = \"app setup\" ] && mv ~/jbang ~/bin'\n");
         if (!hasCli(true)) {
             signIn("session", VALID);
@@ -71,6 +71,8 @@ class WorkstationGuideTest extends SignInScene {
                     .toList();
             ids.forEach(id -> moto.elbv2.registerTargets(
                     request -> request.targetGroupArn(moto.arn("api")).targets(target -> target.id(id))));
+            moto.ec2.createTags(request ->
+                    request.resources(ids.get(0)).tags(tag -> tag.key("Name").value("web-3")));
             moto.client(S3Client.builder().forcePathStyle(true)).createBucket(request -> request.bucket("jobs"));
             InProcess.Run job = InProcess.script("ClusterCron")
                     .aws(moto.url())
@@ -96,15 +98,15 @@ class WorkstationGuideTest extends SignInScene {
                     .collect(Collectors.toCollection(ArrayDeque::new));
 
             run(moto, blocks.remove());
-            assertThat(run(moto, blocks.remove())).startsWith("shell ");
+            assertThat(run(moto, blocks.remove())).startsWith("rollcall ");
             run(moto, blocks.remove());
-            String members = blocks.remove();
-            assertThat(run(moto, members)).isEqualTo(members.substring(members.indexOf('\n') + 1));
-            assertThat(run(moto, blocks.remove())).containsPattern("backup .* ok");
+            assertThat(run(moto, blocks.remove())).containsPattern("jobs +ok +1 job");
             run(moto, blocks.remove());
             assertThat(moto.targets("api")).containsExactly(ids.get(1) + ":8080");
             run(moto, blocks.remove());
             assertThat(moto.targets("api")).hasSize(2);
+            String members = blocks.remove();
+            assertThat(run(moto, members)).isEqualTo(members.substring(members.indexOf('\n') + 1));
             assertThat(blocks).isEmpty();
             assertThat(services.paths())
                     .filteredOn("/federation/credentials"::equals)

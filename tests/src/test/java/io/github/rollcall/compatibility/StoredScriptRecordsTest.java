@@ -48,6 +48,8 @@ class StoredScriptRecordsTest {
         try (StrictAws aws = StrictAws.inRealTime().withoutLimits();
                 Rollcall rc = Rollcall.open(variables(aws, state))) {
             Balancer api = targetGroup(aws).with("10.0.0.3");
+            aws.instance("i-1").addresses("10.0.0.1");
+            aws.instance("i-2").addresses("10.0.0.2");
 
             assertThat(rc.leftOut("tg/api")).extracting(Registration::id).containsExactly("10.0.0.1");
             rc.putBack("10.0.0.1");

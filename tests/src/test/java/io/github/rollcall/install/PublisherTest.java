@@ -213,8 +213,8 @@ class PublisherTest {
                 .contains("scripts/ElbPresence.java", "examples/operator/who-is-master.jsh")
                 .allSatisfy(file ->
                         assertThat(files.get(file)).containsOnlyOnce("\n//REPOS rollcall=" + URL + "/maven,central\n"));
-        assertThat(files.get("jbang-catalog.json")).contains("\"drain-node\"");
-        assertThat(bundlesMade).doesNotContain("drain-node");
+        assertThat(files.get("jbang-catalog.json")).contains("\"etcd-hosts\"");
+        assertThat(bundlesMade).doesNotContain("etcd-hosts");
     }
 
     /** This one, as old as can be, with a library that is as old. */

@@ -181,8 +181,8 @@ class ReleaseWorkflowTest {
                         .trustsTheRepository()
                         .types("curl -fsSLO " + RAW
                                 + "examples/operator/etcd-hosts.java; jbang etcd-hosts.java --help\n"
-                                + "jbang drain-node@OWNER/REPO/catalog --help"))
-                .contains("Usage: etcd-hosts", "Usage: drain-node");
+                                + "jbang etcd-hosts@OWNER/REPO/catalog --help"))
+                .containsSubsequence("Usage: etcd-hosts", "Usage: etcd-hosts");
     }
 
     @Test

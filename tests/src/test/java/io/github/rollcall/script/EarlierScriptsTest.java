@@ -39,37 +39,7 @@ class EarlierScriptsTest {
     }
 
     @Test
-    void thePreviousReleaseReadsTheRecordsOfAnInterruptedLoop() throws IOException {
-        String loop = """
-                for (var id : List.of("%s", "%s")) {
-                    var registrations = rc.registrations(id);
-                    rc.takeOut(registrations, Duration.ofMinutes(1));
-                    rc.run("test", id, "=", "%1$s");
-                    rc.putBack(registrations, Duration.ofMinutes(1));
-                }
-                """.formatted(MEMBERS.get(0), MEMBERS.get(1));
-        String repair = "rc.putBack(\"" + MEMBERS.get(1) + "\")";
-        try (StrictAws aws = StrictAws.inRealTime()) {
-            Balancer api = api(aws);
-            ToolRunner.Run failed = shell(false, aws, loop).run();
-            assertThat(failed.exit()).as("%s", failed).isEqualTo(1);
-            ToolRunner.Run refused = shell(false, aws, loop).run();
-            assertThat(refused.exit()).as("%s", refused).isEqualTo(75);
-            assertThat(refused.err()).contains(repair);
-
-            ToolRunner.Run run =
-                    shell(PreviousRelease.tool("Shell"), aws, repair + ";").run();
-
-            assertThat(run.exit()).as("%s", run).isZero();
-            assertThat(run.err()).doesNotContain("warning");
-            assertThat(api.registered()).hasSize(2);
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aRecordOfAClassicLoadBalancerResumesInTheOtherVersionWithAnotherKey(boolean isWrittenByRelease)
-            throws IOException {
+    void aBlockThatFailedInThePreviousReleaseIsResumed() throws IOException {
         Moto moto = Moto.shared();
         String web = moto.classic();
         for (int i = 0; i < 2; i++) {
@@ -81,9 +51,7 @@ class EarlierScriptsTest {
         String file = Files.writeString(folder.resolve("script.jsh"), script).toString();
 
         for (boolean isFirst : List.of(true, false)) {
-            ToolRunner.Run run = (isFirst == isWrittenByRelease
-                            ? PreviousRelease.tool("Shell")
-                            : ToolRunner.withoutJbang("Shell"))
+            ToolRunner.Run run = (isFirst ? PreviousRelease.tool("Shell") : ToolRunner.withoutJbang("Shell"))
                     .aws(moto.url())
                     .env("XDG_STATE_HOME", folder.toString())
                     .env("AWS_ACCESS_KEY_ID", isFirst ? "AKIAFIRST" : "AKIASECOND")

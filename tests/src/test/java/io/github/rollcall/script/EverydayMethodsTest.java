@@ -10,11 +10,7 @@ import io.github.rollcall.harness.aws.ScalingGroup;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.script.SimulatedScripts.Result;
-import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.RollcallException;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -23,23 +19,19 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code takeOut(instance)}, {@code awaitHealthy}, {@code balancers} and {@code instances}, mostly on a simulated clock. */
 class EverydayMethodsTest {
-    @TempDir
-    private Path state;
 
     private SimulatedScripts world;
     private Balancer api;
 
     @BeforeEach
     void start() {
-        world = new SimulatedScripts(state);
+        world = new SimulatedScripts();
         api = world.aws.withoutLimits().targetGroup("api").with("i-1", "i-2");
         api.deregistrationDelay(Duration.ofSeconds(30)).healthyAfter(Duration.ofSeconds(20));
     }
@@ -49,31 +41,31 @@ class EverydayMethodsTest {
         world.close();
     }
 
-    private String succeeds(Consumer<ScriptRegistrations> script) {
+    private String succeeds(Consumer<Rollcall> script) {
         return exits(0, script);
     }
 
-    private String exits(int code, Consumer<ScriptRegistrations> script) {
+    private String exits(int code, Consumer<Rollcall> script) {
         Result result = world.run(script);
         assertThat(result.exit()).as(result.err()).isEqualTo(code);
         return result.err();
     }
 
     private void takeOut(String instance) {
-        succeeds(rc -> rc.takeOut(instance, TIMEOUT));
+        succeeds(rc -> rc.takeOut(instance));
     }
 
     @Test
     void anInstanceLeavesEveryLoadBalancerAndALaterScriptPutsItBack() {
         Balancer web = world.aws.classic("web").with("i-1", "i-2");
 
-        assertThat(succeeds(rc -> rc.takeOut("i-1", TIMEOUT)))
-                .contains("rc.putBack(\"i-1\")")
+        assertThat(succeeds(rc -> rc.takeOut("i-1")))
+                .contains("rollcall put-back i-1")
                 .doesNotContain("warning");
         assertThat(List.of(api.registered(), web.registered()))
                 .allSatisfy(members -> assertThat(members).map(Member::id).containsExactly("i-2"));
         takeOut("i-1");
-        succeeds(rc -> rc.putBack("i-1", TIMEOUT));
+        succeeds(rc -> rc.putBack("i-1"));
 
         assertThat(List.of(api.state("i-1"), web.state("i-1"))).containsOnly(State.HEALTHY);
         takeOut("i-2");
@@ -82,14 +74,15 @@ class EverydayMethodsTest {
     @Test
     void thePartnerStaysInServiceInTheSameRunAndInALaterOne() {
         exits(75, rc -> {
-            rc.takeOut("i-1", TIMEOUT);
-            rc.takeOut("i-2", TIMEOUT);
+            rc.takeOut("i-1");
+            rc.takeOut("i-2");
         });
-        assertThat(exits(75, rc -> rc.takeOut("i-2", TIMEOUT))).contains("last healthy member", "rc.putBack(\"i-1\")");
+        assertThat(exits(75, rc -> rc.takeOut("i-2")))
+                .contains("last healthy member", "i-1:8080 is cordoned by operator");
         exits(75, rc -> rc.whileOut("i-2", TIMEOUT, () -> {}));
         assertThat(api.state("i-2")).isEqualTo(State.HEALTHY);
 
-        succeeds(rc -> rc.takeOut(rc.registrations("i-2", ""), TIMEOUT));
+        succeeds(rc -> rc.takeOut(rc.registrations("i-2"), TIMEOUT));
         assertThat(api.registered()).isEmpty();
     }
 
@@ -98,10 +91,11 @@ class EverydayMethodsTest {
         api.failHealthChecks("i-2");
         world.aws.targetGroup("quic").protocol("QUIC").with("i-3", "i-4");
 
-        exits(75, rc -> rc.takeOut("i-1", TIMEOUT));
-        exits(78, rc -> rc.takeOut("i-3", TIMEOUT));
-        exits(78, rc -> rc.takeOut("i-9", TIMEOUT));
-        exits(64, rc -> rc.takeOut("web", TIMEOUT));
+        exits(75, rc -> rc.takeOut("i-1"));
+        exits(78, rc -> rc.takeOut("i-3"));
+        world.aws.foreign("i-9");
+        exits(78, rc -> rc.takeOut("i-9"));
+        exits(64, rc -> rc.takeOut("web"));
         assertThat(world.aws.calls("DeregisterTargets")).isEmpty();
     }
 
@@ -109,7 +103,7 @@ class EverydayMethodsTest {
     void aDrainThatTimesOutIsUndone() {
         api.deregistrationDelay(Duration.ofMinutes(15));
 
-        assertThat(exits(75, rc -> rc.takeOut("i-1", TIMEOUT)))
+        assertThat(exits(75, rc -> rc.takeOut("i-1")))
                 .contains("takeOut did not finish, and the members were put back");
         assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
     }
@@ -119,19 +113,19 @@ class EverydayMethodsTest {
         AtomicBoolean isKilled = new AtomicBoolean();
         world.aws.afterEachCall(call -> {
             if (call.operation().equals("DeregisterTargets") && !isKilled.getAndSet(true)) {
-                throw new SimulatedScripts.Kill();
+                world.kill();
             }
         });
-        exits(SimulatedScripts.KILLED, rc -> rc.takeOut("i-1", TIMEOUT));
+        exits(SimulatedScripts.KILLED, rc -> rc.takeOut("i-1"));
 
         takeOut("i-1");
-        exits(75, rc -> rc.takeOut("i-2", TIMEOUT));
-        succeeds(rc -> rc.putBack("i-1", TIMEOUT));
+        exits(75, rc -> rc.takeOut("i-2"));
+        succeeds(rc -> rc.putBack("i-1"));
         assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
     }
 
     @Test
-    void noLoopPutsBackAnInstanceThatWasTakenOut(@TempDir Path classes) throws Exception {
+    void noLoopPutsBackAnInstanceThatWasTakenOut() {
         api.with("i-3");
         takeOut("i-1");
         List<String> patched = new ArrayList<>();
@@ -145,26 +139,13 @@ class EverydayMethodsTest {
                 rc.putBack(List.of(member), TIMEOUT);
             }
         });
-        try (ShippedRoll roll = new ShippedRoll(classes)) {
-            assertThat(succeeds(rc -> roll.run(world.simulation.host(), rc, "api", TIMEOUT, patched::add)))
-                    .contains("skipped, because a script has taken it out");
-        }
+        assertThat(world.roll("tg/api", TIMEOUT, patched::add).err())
+                .contains("skipped, because it is out (cordoned by");
 
-        assertThat(patched).containsExactly("i-2", "i-3", "i-1", "i-2", "i-3");
+        assertThat(patched).containsExactly("i-1", "i-2", "i-3", "i-2", "i-3");
         assertThat(api.registered()).map(Member::id).containsExactlyInAnyOrder("i-2", "i-3");
-        succeeds(rc -> rc.putBack("i-1", TIMEOUT));
+        succeeds(rc -> rc.putBack("i-1"));
         assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
-    }
-
-    @Test
-    void theRecordHasAnIntentThatEarlierReleasesKnow() throws IOException {
-        takeOut("i-1");
-
-        try (Stream<Path> files = Files.walk(state)) {
-            assertThat(files.filter(file -> file.toString().endsWith(".properties")))
-                    .singleElement()
-                    .satisfies(file -> assertThat(file).content().contains("intent=TEMPORARY"));
-        }
     }
 
     @Test
@@ -194,7 +175,7 @@ class EverydayMethodsTest {
 
         assertThat(exits(75, rc -> rc.awaitHealthy("tg/api", 2, TIMEOUT)))
                 .contains("1 of 2 required members are healthy after 10m", "i-3:8080 is out of service (unhealthy")
-                .contains("i-2:8080 is absent (taken out by a script")
+                .contains("i-2:8080 is absent (cordoned by operator")
                 .doesNotContain("i-1");
     }
 

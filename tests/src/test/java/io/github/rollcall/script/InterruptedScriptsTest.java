@@ -3,13 +3,10 @@ package io.github.rollcall.script;
 import static io.github.rollcall.script.SimulatedScripts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.aws.internal.InstanceAddresses;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.script.SimulatedScripts.Result;
-import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,7 +17,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,17 +28,16 @@ class InterruptedScriptsTest {
     enum Script {
         PATCH(Set.of("i-1"), (rc, patch) -> rc.whileOut("i-1", TIMEOUT, () -> patch.accept("i-1"))),
         PATCH_A_LIST(
-                Set.of("i-1"),
-                (rc, patch) -> rc.whileOut(rc.registrations("i-1", ""), TIMEOUT, () -> patch.accept("i-1"))),
+                Set.of("i-1"), (rc, patch) -> rc.whileOut(rc.registrations("i-1"), TIMEOUT, () -> patch.accept("i-1"))),
         PATCH_IN_THREE_CALLS(Set.of("i-1"), (rc, patch) -> {
-            List<Registration> registrations = rc.registrations("i-1", "");
+            List<Registration> registrations = rc.registrations("i-1");
             rc.takeOut(registrations, TIMEOUT);
             patch.accept("i-1");
             rc.putBack(registrations, TIMEOUT);
         }),
         PATCH_EVERY_MEMBER_IN_THREE_CALLS(ADDRESSES.keySet(), (rc, patch) -> {
             for (Registration member : rc.members("tg/api")) {
-                List<Registration> registrations = rc.registrations(member.id(), "");
+                List<Registration> registrations = rc.registrations(member.id());
                 rc.takeOut(registrations, TIMEOUT);
                 patch.accept(member.id());
                 rc.putBack(registrations, TIMEOUT);
@@ -57,9 +52,9 @@ class InterruptedScriptsTest {
         private final Set<String> instances;
 
         @SuppressWarnings("ImmutableEnumChecker")
-        private final BiConsumer<ScriptRegistrations, Consumer<String>> code;
+        private final BiConsumer<Rollcall, Consumer<String>> code;
 
-        Script(Set<String> instances, BiConsumer<ScriptRegistrations, Consumer<String>> code) {
+        Script(Set<String> instances, BiConsumer<Rollcall, Consumer<String>> code) {
             this.instances = instances;
             this.code = code;
         }
@@ -72,9 +67,6 @@ class InterruptedScriptsTest {
         LONG_OUTAGE,
         DENIAL
     }
-
-    @TempDir
-    private Path folder;
 
     static Stream<Arguments> scenes() {
         return Stream.of(Script.values())
@@ -94,7 +86,7 @@ class InterruptedScriptsTest {
 
     /** Returns false if the script has fewer steps. */
     private boolean play(Script script, Fault fault, int step) {
-        try (SimulatedScripts world = new SimulatedScripts(folder.resolve("step" + step))) {
+        try (SimulatedScripts world = new SimulatedScripts()) {
             Fleet fleet = new Fleet(world, fault, step);
 
             Result first = world.run(rc -> script.code.accept(rc, fleet::patch));
@@ -116,7 +108,7 @@ class InterruptedScriptsTest {
                 fleet.assertFinished(script, scene);
             } else if (fault != Fault.KILL) {
                 fleet.unregistered()
-                        .forEach(id -> assertThat(first.err()).as(scene).contains("rc.putBack(\"" + id + "\")"));
+                        .forEach(id -> assertThat(first.err()).as(scene).contains("rollcall put-back " + id + ""));
             }
             if (fault == Fault.SIGNAL
                     && fleet.patched.isEmpty()
@@ -160,8 +152,7 @@ class InterruptedScriptsTest {
                     aws.ipTargetGroup("pods").with("10.0.0.1", "10.0.0.2"));
             balancers.forEach(
                     one -> one.deregistrationDelay(Duration.ofSeconds(15)).healthyAfter(Duration.ofSeconds(5)));
-            ADDRESSES.forEach((id, address) -> world.hosts.put(
-                    id, new InstanceAddresses.Listed(false, Map.of("vpc-0123456789abcdef0", Set.of(address)))));
+            ADDRESSES.forEach((id, address) -> aws.instance(id).addresses(address));
             Thread script = Thread.currentThread();
             aws.afterEachCall(call -> {
                 for (int i = 0; i < balancers.size(); i++) {
@@ -190,7 +181,7 @@ class InterruptedScriptsTest {
             }
             switch (fault) {
                 case SIGNAL -> Thread.currentThread().interrupt();
-                case KILL -> throw new SimulatedScripts.Kill();
+                case KILL -> world.kill();
                 case SHORT_OUTAGE -> world.aws.fail(StrictAws.ANY, "ServiceUnavailable", Duration.ofMinutes(3));
                 case LONG_OUTAGE -> world.aws.fail(StrictAws.ANY, "ServiceUnavailable", Duration.ofDays(1));
                 case DENIAL -> world.aws.deny(StrictAws.ANY);

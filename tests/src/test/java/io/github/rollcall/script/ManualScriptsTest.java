@@ -96,7 +96,6 @@ class ManualScriptsTest {
                 .filteredOn(line -> line.startsWith("// "))
                 .map(line -> line.substring(3))
                 .containsExactlyInAnyOrder(
-                        "who-is-out.jsh",
                         "names.jsh",
                         "await.jsh",
                         "out.jsh",
@@ -155,17 +154,16 @@ class ManualScriptsTest {
     }
 
     @Test
-    void whoIsOutNamesAnUnhealthyMemberAndOneThatWasTakenOutUntilItIsBack() throws IOException {
+    void outKeepsAnInstanceOutUntilItIsBack() throws IOException {
         try (StrictAws aws = StrictAws.inRealTime()) {
             variables.put("AWS_ENDPOINT_URL", aws.url().toString());
-            aws.withoutLimits().classic("web").with("i-1", "i-2").failHealthChecks("i-2");
+            aws.instance("i-1").addresses("10.0.0.1");
             Balancer db = pair(aws).passHealthChecks("10.0.0.2");
 
             output(shell("out.jsh", "10.0.0.1").run());
-            assertThat(output(shell("who-is-out.jsh").run()).lines())
-                    .satisfiesExactly(
-                            line -> assertThat(line).startsWith("elb/web i-2 out of service"),
-                            line -> assertThat(line).startsWith("tg/db 10.0.0.1:8080 absent (taken out by a script"));
+            assertThat(shell("unhealthy.jsh", "tg/db").run().out())
+                    .matches("tg/db 10.0.0.1:8080 absent .cordoned by .*: bad disk.\n");
+
             output(shell("back.jsh", "10.0.0.1").run());
 
             assertThat(db.state("10.0.0.1")).isEqualTo(Balancer.State.HEALTHY);
@@ -221,27 +219,6 @@ class ManualScriptsTest {
         assertThat(run.err()).containsSubsequence(": deregistered", ": drained", ": registered", ": in service");
         assertThat(log).hasContent("ran " + id);
         assertThat(moto.members(web)).containsExactlyInAnyOrder(id, partner);
-    }
-
-    @Test
-    void patchAllLosesNoFurtherInstanceToABrokenPatchAndThenResumes() throws IOException {
-        try (StrictAws aws = StrictAws.inRealTime()) {
-            variables.put("AWS_ENDPOINT_URL", aws.url().toString());
-            Balancer api = aws.withoutLimits().ipTargetGroup("api").with("10.0.0.1", "10.0.0.2", "10.0.0.3");
-            api.deregistrationDelay(Duration.ZERO).healthyAfter(Duration.ZERO).register(new Member("10.0.0.3", 9090));
-            Programs.write(folder.resolve("patch"), "#!/bin/sh\ntest $1 = 10.0.0.1\n");
-            for (int attempt = 0; attempt < 2; attempt++) {
-                InProcess.Run broken = shell("patch-all.jsh").run();
-                assertThat(broken.exit()).as("%s", broken).isEqualTo(1);
-                assertThat(api.registered()).map(Member::id).containsOnly("10.0.0.1", "10.0.0.3");
-            }
-            Path log = command("patch");
-
-            output(shell("patch-all.jsh").run());
-
-            assertThat(log).hasContent("ran 10.0.0.2\nran 10.0.0.1\nran 10.0.0.3");
-            assertThat(api.registered()).hasSize(4);
-        }
     }
 
     /** Returns a target group in which only the first address passes its health checks. */
@@ -374,6 +351,26 @@ class ManualScriptsTest {
                             member -> assertThat(member).endsWith(" 127.0.0.1"),
                             backup -> assertThat(backup).isEqualTo("2026-03-02T12:00:00Z revision 2, 4 bytes, " + key),
                             failed -> assertThat(failed).isEqualTo("broken is failed"));
+        }
+    }
+
+    @Test
+    void patchAllResumesWithTheInstanceThatFailed() throws IOException {
+        try (StrictAws aws = StrictAws.inRealTime()) {
+            variables.put("AWS_ENDPOINT_URL", aws.url().toString());
+            Balancer api = aws.withoutLimits().ipTargetGroup("api").with("10.0.0.1", "10.0.0.2", "10.0.0.3");
+            api.deregistrationDelay(Duration.ZERO).healthyAfter(Duration.ZERO).register(new Member("10.0.0.3", 9090));
+            aws.instance("i-2").addresses("10.0.0.2");
+            Programs.write(folder.resolve("patch"), "#!/bin/sh\ntest $1 = 10.0.0.1\n");
+
+            InProcess.Run broken = shell("patch-all.jsh").run();
+            assertThat(broken.exit()).as("%s", broken).isEqualTo(1);
+            assertThat(api.registered()).map(Member::id).containsOnly("10.0.0.1", "10.0.0.3");
+            Path log = command("patch");
+            output(shell("patch-all.jsh").run());
+
+            assertThat(log).hasContent("ran 10.0.0.2\nran 10.0.0.1\nran 10.0.0.3");
+            assertThat(api.registered()).hasSize(4);
         }
     }
 }

@@ -7,30 +7,22 @@ import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.Outage;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.script.SimulatedScripts.Result;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs {@code roll-target-group.java} on a group whose first instance leaves service after its turn. The clock is simulated. */
+/** Runs {@code rollcall roll} on a group whose first instance leaves service after its turn. The clock is simulated. */
 class RollOfTwoTest {
     private static final Member FIRST = new Member("i-1", 8080);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-
-    private static ShippedRoll shipped;
 
     enum Loss {
         DEREGISTERED,
@@ -44,19 +36,9 @@ class RollOfTwoTest {
     private SimulatedScripts world;
     private Balancer api;
 
-    @BeforeAll
-    static void compile(@TempDir Path classes) throws IOException, ClassNotFoundException {
-        shipped = new ShippedRoll(classes);
-    }
-
-    @AfterAll
-    static void unload() throws IOException {
-        shipped.close();
-    }
-
     @BeforeEach
-    void start(@TempDir Path folder) {
-        world = new SimulatedScripts(folder);
+    void start() {
+        world = new SimulatedScripts();
         api = world.aws.withoutLimits().targetGroup("api").with("i-1", "i-2");
         api.deregistrationDelay(Duration.ZERO).healthyAfter(Duration.ofSeconds(5));
         world.aws.afterEachCall(call -> actors.forEach(Runnable::run));
@@ -87,12 +69,12 @@ class RollOfTwoTest {
     }
 
     private Result loop() {
-        Runnable patch = () -> world.simulation.sleep(Duration.ofSeconds(10));
+        Rollcall.Block patch = () -> world.simulation.sleep(Duration.ofSeconds(10));
         return world.run(rc -> rc.members("tg/api").forEach(member -> rc.whileOut(List.of(member), TIMEOUT, patch)));
     }
 
     private Result roll() {
-        return world.run(rc -> shipped.run(world.simulation.host(), rc, "api", TIMEOUT, deployed::add));
+        return world.roll("tg/api", TIMEOUT, deployed::add);
     }
 
     @ParameterizedTest
@@ -112,27 +94,29 @@ class RollOfTwoTest {
     @ParameterizedTest
     @EnumSource
     @Tag(Tier.SAMPLED)
-    void anOutageNeverEmptiesTheGroupAndTheNextRollRestoresIt(Outage outage, @TempDir Path root) throws IOException {
+    void anOutageNeverEmptiesTheGroupAndTheNextRollRestoresIt(Outage outage) {
         for (int seed = 0; seed < Tier.size(1, 8, 100); seed++) {
             world.close();
-            world = new SimulatedScripts(Files.createTempDirectory(root, "state"), seed * 7919L);
+            world = new SimulatedScripts(seed * 7919L);
             api = world.aws.targetGroup("api").with("i-1", "i-2").deregistrationDelay(Duration.ofSeconds(20));
             Duration begin = Duration.ofMillis(world.simulation.random().nextInt(80_000));
             world.simulation.after(begin, () -> outage.begin(world.aws, Duration.ofMinutes(30)));
             List<List<Balancer.State>> states = new ArrayList<>();
             world.aws.afterEachCall(call -> states.add(List.of(api.state("i-1"), api.state("i-2"))));
 
-            loop();
+            Result first = loop();
             if (outage == Outage.STALE) {
                 // The next test shows why this pause is needed.
                 world.simulation.sleep(Duration.ofMinutes(1));
             }
-            loop();
+            Result second = loop();
             world.aws.heal();
             world.simulation.sleep(Duration.ofMinutes(1));
             Result last = roll();
 
-            assertThat(last.exit()).as("seed %d: %s", seed, last).isZero();
+            assertThat(last.exit())
+                    .as("seed %d: %s%n%s%n%s", seed, first, second, last)
+                    .isZero();
             assertThat(states).as("seed %d", seed).allMatch(both -> both.contains(Balancer.State.HEALTHY));
             assertThat(states.get(states.size() - 1)).as("seed %d", seed).containsOnly(Balancer.State.HEALTHY);
         }
@@ -141,7 +125,7 @@ class RollOfTwoTest {
     /** This is a limit that the manual states, because such reads are older than the 10 seconds that Rollcall assumes. */
     @Test
     void withFrozenReadsAnImmediateSecondRollDrainsTheLastHealthyInstance() {
-        api.deregistrationDelay(Duration.ofSeconds(20));
+        api.deregistrationDelay(Duration.ofSeconds(20)).healthyAfter(Duration.ofSeconds(50));
         once(
                 () -> !world.aws.calls("RegisterTargets").isEmpty() && api.state(FIRST) == Balancer.State.HEALTHY,
                 () -> world.aws.staleReads(Duration.ofHours(1)));
@@ -160,10 +144,10 @@ class RollOfTwoTest {
 
     @Test
     void aRegistrationThatAwsNeverShowsDoesNotMakeTheOtherInstanceAGroupOfOne() {
-        Result first = world.run(rc -> shipped.run(world.simulation.host(), rc, "api", TIMEOUT, id -> {
+        Result first = world.roll("tg/api", TIMEOUT, id -> {
             world.simulation.sleep(Duration.ofSeconds(1));
             world.aws.stallRegistrations(Duration.ofHours(1)).staleReads(Duration.ofHours(1));
-        }));
+        });
 
         assertThat(roll().exit()).isEqualTo(75);
 

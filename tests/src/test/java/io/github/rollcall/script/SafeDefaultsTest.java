@@ -8,41 +8,24 @@ import io.github.rollcall.harness.aws.Balancer.State;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.script.SimulatedScripts.Result;
 import io.github.rollcall.tool.RollcallException;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the shortest calls on a group of one, with a service that registers itself, and on hosts that are in two groups. */
 class SafeDefaultsTest {
     private static final Member FIRST = new Member("i-1", 8080);
 
-    private static ShippedRoll shipped;
-
     private SimulatedScripts world;
     private Balancer web;
 
-    @BeforeAll
-    static void compile(@TempDir Path classes) throws IOException, ClassNotFoundException {
-        shipped = new ShippedRoll(classes);
-    }
-
-    @AfterAll
-    static void unload() throws IOException {
-        shipped.close();
-    }
-
     @BeforeEach
-    void start(@TempDir Path state) {
-        world = new SimulatedScripts(state);
+    void start() {
+        world = new SimulatedScripts();
         web = quick(world.aws.withoutLimits().targetGroup("web").with("i-1", "i-2"));
     }
 
@@ -56,7 +39,7 @@ class SafeDefaultsTest {
     }
 
     private Result roll(String group, Consumer<String> deploy) {
-        return world.run(run -> shipped.run(world.simulation.host(), run, group, TIMEOUT, deploy));
+        return world.roll("tg/" + group, TIMEOUT, deploy);
     }
 
     private void sleep(int seconds) {
@@ -74,7 +57,7 @@ class SafeDefaultsTest {
 
         assertThat(List.of(
                         world.run(rc -> rc.whileOut("i-9", TIMEOUT, () -> ran.add("block"))),
-                        world.run(rc -> rc.takeOut("i-9", TIMEOUT)),
+                        world.run(rc -> rc.takeOut("i-9")),
                         roll("solo", ran::add)))
                 .allSatisfy(result -> {
                     assertThat(result.exit()).as(result.err()).isEqualTo(75);
@@ -83,7 +66,7 @@ class SafeDefaultsTest {
         assertThat(ran).isEmpty();
         assertThat(world.aws.calls("DeregisterTargets")).isEmpty();
 
-        Result meant = world.run(rc -> rc.takeOut(rc.registrations("i-9", ""), TIMEOUT));
+        Result meant = world.run(rc -> rc.takeOut(rc.registrations("i-9"), TIMEOUT));
         assertThat(meant.exit()).as(meant.err()).isZero();
         assertThat(solo.registered()).isEmpty();
     }

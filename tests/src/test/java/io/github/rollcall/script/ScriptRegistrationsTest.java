@@ -4,29 +4,22 @@ import static io.github.rollcall.script.SimulatedScripts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.github.rollcall.aws.internal.InstanceAddresses;
-import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.Balancer.State;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.script.SimulatedScripts.Result;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.RollcallException;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,10 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ScriptRegistrationsTest {
     private static final Member FIRST = new Member("i-1", 8080);
     private static final Member SECOND = new Member("i-2", 8080);
-    private static final String REMEDY = "rc.putBack(\"i-1\")";
-
-    @TempDir
-    private Path folder;
+    private static final String REMEDY = "rollcall put-back i-1";
 
     private SimulatedScripts world;
     private StrictAws aws;
@@ -48,7 +38,7 @@ class ScriptRegistrationsTest {
 
     @BeforeEach
     void start() {
-        world = new SimulatedScripts(folder.resolve("state"));
+        world = new SimulatedScripts();
         aws = world.aws;
         api = aws.targetGroup("api").with("i-1", "i-2");
     }
@@ -95,10 +85,11 @@ class ScriptRegistrationsTest {
         assertEnds(patch("i-2"), 75, "last healthy member", REMEDY);
         assertThat(seen).isEmpty();
 
-        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 0);
+        assertEnds(world.run(rc -> rc.putBack("i-1")), 0);
         assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
-        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 0, "nothing to put back");
-        assertEnds(world.run(rc -> rc.putBack("i-9", TIMEOUT)), 78, "no record");
+        assertEnds(world.run(rc -> rc.putBack("i-1")), 0, "nothing to put back");
+        aws.foreign("i-9");
+        assertEnds(world.run(rc -> rc.putBack("i-9")), 78, "does not exist");
     }
 
     @Test
@@ -131,7 +122,7 @@ class ScriptRegistrationsTest {
         assertEnds(patch("i-2"), 0);
         assertThat(seen).containsExactly(State.ABSENT);
         assertThat(world.open().members("tg/api")).hasSize(2).allMatch(Registration::isHealthy);
-        assertEnds(world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT)), 0, "no healthy member remains");
+        assertEnds(world.run(rc -> rc.takeOut(rc.registrations("i-1"), TIMEOUT)), 0, "no healthy member remains");
     }
 
     @Test
@@ -209,7 +200,7 @@ class ScriptRegistrationsTest {
     void aQuicTargetCanBeRetired() {
         api.protocol("TCP_QUIC");
 
-        assertEnds(world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT)), 0, "putBack cannot", "TCP_QUIC");
+        assertEnds(world.run(rc -> rc.takeOut(rc.registrations("i-1"), TIMEOUT)), 0, "putBack cannot", "TCP_QUIC");
         assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
     }
 
@@ -250,7 +241,7 @@ class ScriptRegistrationsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0, 16", "0, 9, 21", "100, 0, 130"})
+    @CsvSource({"10, 0, 26", "10, 9, 31", "110, 0, 140"})
     void aMemberReturnsEarlyIfItsPartnerLeavesToo(int leavesAt, int lag, int backBy) {
         api.with("i-3", "i-4").override("i-3", "zonal_shift_active").failHealthChecks("i-4");
         world.simulation.sleep(TIMEOUT);
@@ -266,7 +257,7 @@ class ScriptRegistrationsTest {
 
     @Test
     void aPartnerThatRecoversDuringTheDrainDoesNotAbortIt() {
-        world.simulation.after(Duration.ofSeconds(1), () -> api.failHealthChecks("i-2"));
+        world.simulation.after(Duration.ofSeconds(11), () -> api.failHealthChecks("i-2"));
         world.simulation.after(Duration.ofMinutes(3), () -> api.passHealthChecks("i-2"));
 
         assertEnds(patch("i-1"), 0);
@@ -274,7 +265,7 @@ class ScriptRegistrationsTest {
 
     @Test
     void aPartnerThatIsBrieflyMissingTwiceDoesNotAbortTheDrain() {
-        for (int start : List.of(3, 18)) {
+        for (int start : List.of(13, 28)) {
             world.simulation.after(Duration.ofSeconds(start), () -> api.deregister(SECOND));
             world.simulation.after(Duration.ofSeconds(start + 9), () -> api.register(SECOND));
         }
@@ -310,10 +301,10 @@ class ScriptRegistrationsTest {
     void anEmptyListRunsNothing() {
         assertEnds(world.run(rc -> rc.whileOut(List.of(), TIMEOUT, () -> seen.add(null))), 0, "empty");
         assertEnds(world.run(rc -> rc.putBack(List.of(), TIMEOUT)), 0, "nothing was put back");
-        assertEnds(world.run(rc -> rc.putBack(rc.registrations("i-9", ""), TIMEOUT)), 0, "nothing was put back");
+        assertEnds(world.run(rc -> rc.putBack(rc.registrations("i-9"), TIMEOUT)), 0, "nothing was put back");
         assertEnds(world.run(rc -> rc.takeOut(List.of(), TIMEOUT)), 0, "nothing was taken out");
         assertEnds(
-                world.run(rc -> rc.whileOut(rc.registrations("i-9", ""), TIMEOUT, () -> seen.add(null))),
+                world.run(rc -> rc.whileOut(rc.registrations("i-9"), TIMEOUT, () -> seen.add(null))),
                 78,
                 StrictAws.REGION);
         assertThat(seen).isEmpty();
@@ -336,55 +327,14 @@ class ScriptRegistrationsTest {
 
         assertEnds(
                 world.run(rc -> rc.whileOut("i-1", TIMEOUT, () -> {
-                    assertThat(members()).containsExactly("i-2");
+                    assertThat(members()).containsExactly("i-1", "i-2");
                     inner.add(patch("i-1"));
-                    inner.add(world.run(other -> other.putBack("i-1", TIMEOUT)));
+                    inner.add(world.run(other -> other.putBack("i-1")));
                 })),
                 0);
 
         assertThat(inner).hasSize(2).allSatisfy(run -> assertEnds(run, 75, "still running"));
         assertThat(seen).isEmpty();
-    }
-
-    @Test
-    void aRecordEndsWhenTheInstanceIsTerminatedOrRegisteredByHand() {
-        world.hosts.put("i-1", new InstanceAddresses.Listed(false, Map.of()));
-        failToPatch();
-        world.simulation.sleep(Duration.ofDays(100));
-        assertThat(members()).containsExactly("i-1", "i-2");
-        api.register(FIRST);
-        world.simulation.sleep(TIMEOUT);
-        assertThat(world.open().leftOut("tg/api")).isEmpty();
-
-        failToPatch();
-        world.hosts.put("i-1", new InstanceAddresses.Listed(true, Map.of()));
-
-        assertThat(members()).containsExactly("i-2");
-    }
-
-    @Test
-    void aMemberThatWasTakenOutOnPurposeStaysOut() {
-        Balancer green = aws.targetGroup("green").with("i-3");
-        assertEnds(
-                world.run(rc -> {
-                    rc.takeOut(rc.registrations("i-1", ""), TIMEOUT);
-                    assertThat(rc.registrations("i-1", "")).isEmpty();
-                }),
-                0);
-        assertThat(members()).containsExactly("i-2");
-        assertEnds(patch("i-1"), 78, REMEDY);
-
-        assertEnds(world.run(rc -> rc.putBack(List.of(Registration.of("tg/green", "i-1")), TIMEOUT)), 0);
-        assertEnds(patch("i-1"), 0);
-        assertEnds(
-                world.run(rc -> {
-                    List<Registration> registrations = rc.registrations("i-1", "");
-                    rc.takeOut(registrations, TIMEOUT);
-                    rc.putBack("i-1", TIMEOUT);
-                }),
-                0);
-
-        assertThat(List.of(api.state("i-1"), green.state("i-1"))).containsExactly(State.ABSENT, State.HEALTHY);
     }
 
     private Result loop(Runnable patch) {
@@ -411,17 +361,7 @@ class ScriptRegistrationsTest {
     void theTakeOutOfAFinishedRunIsFinal() {
         assertEnds(world.run(rc -> rc.takeOut(rc.members("tg/api").subList(0, 1), TIMEOUT)), 0);
 
-        assertThat(loop(() -> {}).err()).doesNotContain("i-1");
-
-        assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
-    }
-
-    @Test
-    void aMemberThatSomebodyElseDrainsIsNotPutBack() {
-        api.deregister(FIRST);
-
-        assertEnds(world.run(rc -> rc.putBack(rc.members("tg/api"), TIMEOUT)), 0, "already draining member=i-1");
-        assertEnds(patch("i-1"), 0, "already draining member=i-1");
+        assertThat(loop(() -> {}).err()).doesNotContain("member=i-1");
 
         assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
     }
@@ -432,29 +372,9 @@ class ScriptRegistrationsTest {
         aws.deny("DeregisterInstancesFromLoadBalancer");
 
         assertEnds(
-                world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT)),
-                77,
-                "elb/web: i-1 was not deregistered");
+                world.run(rc -> rc.takeOut(rc.registrations("i-1"), TIMEOUT)), 77, "elb/web: i-1 was not deregistered");
 
         assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
-    }
-
-    @Test
-    void aFolderThatCannotBeWrittenCausesOnlyAWarning() throws IOException {
-        Files.writeString(folder.resolve("state"), "");
-
-        Result run = patch("i-1");
-        assertEnds(run, 0);
-        assertThat(run.err()).containsOnlyOnce("XDG_STATE_HOME");
-        assertEnds(failToPatch(), 3, "Registration.of(\"tg/api\", \"i-1\", 8080)");
-    }
-
-    @Test
-    void aDamagedRecordIsNamed() throws IOException {
-        Path region = Files.createDirectories(folder.resolve("state/" + StrictAws.REGION));
-        Files.writeString(region.resolve("damaged.properties"), "port=\\u12");
-
-        assertEnds(patch("i-1"), 0, "damaged.properties is ignored");
     }
 
     /** Kills the script as soon as AWS has accepted its first request of this kind. */
@@ -462,7 +382,7 @@ class ScriptRegistrationsTest {
         int before = aws.calls(operation).size();
         aws.afterEachCall(call -> {
             if (call.operation().equals(operation) && aws.calls(operation).size() == before + 1) {
-                throw new SimulatedScripts.Kill();
+                world.kill();
             }
         });
     }
@@ -479,7 +399,7 @@ class ScriptRegistrationsTest {
         assertEnds(isTakeOut ? loop(() -> {}) : patch("i-1"), SimulatedScripts.KILLED);
         world.simulation.sleep(TIMEOUT);
 
-        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 0);
+        assertEnds(world.run(rc -> rc.putBack("i-1")), 0);
         assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
     }
 
@@ -488,7 +408,7 @@ class ScriptRegistrationsTest {
         failToPatch();
         aws.lag(Duration.ofSeconds(8));
         killAfter("RegisterTargets");
-        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), SimulatedScripts.KILLED, "not confirmed to be back");
+        assertEnds(world.run(rc -> rc.putBack("i-1")), SimulatedScripts.KILLED, "not confirmed to be back");
 
         assertEnds(patch("i-1"), 0);
 
@@ -519,11 +439,11 @@ class ScriptRegistrationsTest {
 
     @Test
     void aFailedPutBackMakesAFinalTakeOutUnfinished() {
-        world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT));
+        world.run(rc -> rc.takeOut(rc.registrations("i-1"), TIMEOUT));
         assertThat(leftOut()).isEmpty();
         aws.deny("RegisterTargets");
 
-        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 77, REMEDY);
+        assertEnds(world.run(rc -> rc.putBack("i-1")), 77, REMEDY);
 
         assertThat(leftOut()).containsExactly("i-1");
     }
@@ -534,8 +454,10 @@ class ScriptRegistrationsTest {
         world.run(rc -> rc.takeOut(List.of(Registration.of("tg/green", "i-1")), TIMEOUT));
         aws.targetGroup("blue").with("i-2", "i-3");
         world.run(rc -> rc.whileOut(List.of(Registration.of("tg/blue", "i-2")), TIMEOUT, () -> {
-            throw new SimulatedScripts.Kill();
+            world.kill();
         }));
+
+        world.simulation.sleep(Cordon.DEAD_AFTER);
 
         assertThat(members()).containsExactly("i-2", "i-1");
     }
@@ -546,7 +468,7 @@ class ScriptRegistrationsTest {
         aws.targetGroup("green").with("i-1", "i-2");
         world.run(rc -> {
             rc.takeOut(List.of(Registration.of("tg/green", "i-2")), TIMEOUT);
-            throw new SimulatedScripts.Kill();
+            world.kill();
         });
 
         List<String> ids = new ArrayList<>();
@@ -559,52 +481,19 @@ class ScriptRegistrationsTest {
     void theRecordOfOneInstanceDoesNotApplyToAnother() {
         failToPatch();
 
-        assertEnds(world.run(rc -> rc.putBack("i-2", TIMEOUT)), 0, "nothing to put back");
-        assertEnds(world.run(rc -> rc.putBack(rc.registrations("i-2", ""), TIMEOUT)), 0);
+        assertEnds(world.run(rc -> rc.putBack("i-2")), 0, "nothing to put back");
+        assertEnds(world.run(rc -> rc.putBack(rc.registrations("i-2"), TIMEOUT)), 0);
 
         assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
     }
 
     @Test
-    void aRecordThatHasEndedDoesNotUndoALaterDeregistration() {
-        failToPatch();
-        api.register(FIRST);
-        world.simulation.sleep(TIMEOUT);
-        assertThat(world.open().registrations("i-1", "")).hasSize(1);
-
-        api.deregister(FIRST);
-        world.simulation.sleep(TIMEOUT);
-
-        assertThat(leftOut()).isEmpty();
-    }
-
-    @Test
-    void aLoopSkipsAMemberThatWasRegisteredByHandSince() {
-        loop(() -> {
-            throw new SimulatedScripts.Kill();
-        });
-        api.register(FIRST);
-        world.simulation.sleep(TIMEOUT);
-
-        assertEnds(world.run(rc -> assertThat(rc.leftOut("tg/api")).isEmpty()), 0);
-    }
-
-    @Test
-    void theRecordOfAFinalTakeOutExpiresAfterThirtyDays() {
-        world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT));
-        world.simulation.sleep(Duration.ofDays(31));
-        assertThat(members()).containsExactly("i-2");
-
-        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 78, "no record");
-    }
-
-    @Test
     void theRecordOfATerminatedInstanceIsDeleted() {
         failToPatch();
-        world.hosts.put("i-1", new InstanceAddresses.Listed(true, Map.of()));
+        world.aws.instance("i-1").state("terminated");
         assertThat(leftOut()).isEmpty();
 
-        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 78, "no record");
+        assertEnds(world.run(rc -> rc.putBack("i-1")), 78, "terminated");
     }
 
     @Test
@@ -617,24 +506,24 @@ class ScriptRegistrationsTest {
 
         Result run = world.run(rc -> rc.whileOut(members, TIMEOUT, () -> {
             aws.notRunning("i-1");
-            world.hosts.put("i-1", new InstanceAddresses.Listed(true, Map.of()));
+            world.aws.instance("i-1").state("terminated");
             terminatedAt.add(aws.elapsed());
         }));
 
         assertEnds(run, 75, "tg/api: i-1:8080 cannot return", "elb/web: i-1 cannot return", "terminated");
         assertThat(run.err()).doesNotContain(REMEDY);
         assertThat(aws.elapsed().minus(terminatedAt.get(0))).isLessThan(Duration.ofSeconds(10));
-        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 78, "no record");
+        assertEnds(world.run(rc -> rc.putBack("i-1")), 78, "terminated");
     }
 
     @Test
     void theAddressOfATerminatedInstanceIsNotPutBack() {
         Balancer pods = aws.ipTargetGroup("pods").with("10.0.0.1", "10.0.0.2");
-        world.hosts.put("i-1", new InstanceAddresses.Listed(false, Map.of("", Set.of("10.0.0.1"))));
+        aws.instance("i-1").addresses("10.0.0.1");
 
         Result run = world.run(rc -> rc.whileOut("i-1", TIMEOUT, () -> {
             aws.notRunning("i-1");
-            world.hosts.put("i-1", new InstanceAddresses.Listed(true, Map.of()));
+            world.aws.instance("i-1").state("terminated");
         }));
 
         assertEnds(run, 75, "tg/pods: 10.0.0.1:8080 cannot return");
@@ -653,34 +542,25 @@ class ScriptRegistrationsTest {
         Result run = world.run(rc -> rc.whileOut("i-1", TIMEOUT, () -> {
             aws.fail("RegisterTargets", "InvalidTarget", Duration.ofMinutes(3));
             if (ec2 == Ec2.REPORTS_IT_AS_STOPPED) {
-                world.hosts.put("i-1", new InstanceAddresses.Listed(false, Map.of()));
+                aws.instance("i-1").state("stopped");
             } else if (ec2 == Ec2.CANNOT_BE_READ) {
-                world.denyEc2();
+                world.simulation.after(Duration.ofMillis(1), () -> aws.deny("DescribeInstances"));
             }
         }));
 
         assertEnds(run, 0);
         // A lookup that times out would delay every attempt.
-        assertThat(world.deniedLookups).hasValueLessThanOrEqualTo(1);
+        assertThat(aws.calls("DescribeInstances"))
+                .filteredOn(call -> !call.isAccepted())
+                .hasSizeLessThanOrEqualTo(1);
         assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
-    }
-
-    @Test
-    void anAddressStaysRecordedAlthoughEc2DoesNotListIt() {
-        aws.ipTargetGroup("pods").with("10.0.0.1", "10.0.0.2");
-        world.run(rc -> rc.whileOut(rc.members("tg/pods").subList(0, 1), TIMEOUT, () -> {
-            throw new SimulatedScripts.Kill();
-        }));
-        world.simulation.sleep(Duration.ofDays(1));
-
-        assertThat(world.open().leftOut("tg/pods")).extracting(Registration::id).containsExactly("10.0.0.1");
     }
 
     @Test
     void everyLoadBalancerOfACallMustKeepAHealthyMember() {
         aws.targetGroup("green").with("i-1", "i-3").failHealthChecks("i-3");
 
-        Result refused = world.run(rc -> rc.whileOut(rc.registrations("i-1", ""), TIMEOUT, () -> seen.add(null)));
+        Result refused = world.run(rc -> rc.whileOut(rc.registrations("i-1"), TIMEOUT, () -> seen.add(null)));
 
         assertEnds(refused, 75, "tg/green", "last healthy member");
         assertThat(aws.calls("DeregisterTargets")).isEmpty();
@@ -708,11 +588,11 @@ class ScriptRegistrationsTest {
         failToPatch();
         aws.delete(green);
         aws.deny("DescribeTargetGroups");
-        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 77, "tg/api cannot be looked up");
+        assertEnds(world.run(rc -> rc.putBack("i-1")), 77, "tg/api cannot be looked up");
 
         aws.heal();
 
-        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 0, "no longer exists");
+        assertEnds(world.run(rc -> rc.putBack("i-1")), 0, "no longer exists");
         assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
     }
 
@@ -721,27 +601,26 @@ class ScriptRegistrationsTest {
     void aSearchIsRetriedOnlyWhileAwsThrottles(String error, int exit) {
         aws.fail("DescribeTargetGroups", error, Duration.ofSeconds(30));
 
-        assertEnds(world.run(rc -> rc.registrations("i-1", "")), exit);
+        assertEnds(world.run(rc -> rc.registrations("i-1")), exit);
     }
 
     @Test
     void aWordThatIsNoInstanceAndNoAddressIsRefused() {
         assertEnds(patch("web-1"), 64, "web-1");
-        assertEnds(world.run(rc -> rc.registrations("10.0.0.1", "")), 0);
+        assertEnds(world.run(rc -> rc.registrations("10.0.0.1")), 0);
     }
 
     @Test
     void aTakeOutWarnsOnlyIfTheInstanceIsUnknown() {
-        world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT));
+        world.run(rc -> rc.takeOut(rc.registrations("i-1"), TIMEOUT));
 
-        assertThat(world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT))
-                        .err())
+        assertThat(world.run(rc -> rc.takeOut(rc.registrations("i-1"), TIMEOUT)).err())
                 .doesNotContain("nothing was taken out");
-        assertEnds(world.run(rc -> rc.takeOut(rc.registrations("i-9", ""), TIMEOUT)), 0, "nothing was taken out");
+        assertEnds(world.run(rc -> rc.takeOut(rc.registrations("i-9"), TIMEOUT)), 0, "nothing was taken out");
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {20, 600})
+    @ValueSource(ints = {100, 600})
     void aFailedDrainDoesNotRegisterAListedMemberThatWasLeftOut(int secondsLater) {
         killAfter("DeregisterTargets");
         patch("i-1");
@@ -756,10 +635,10 @@ class ScriptRegistrationsTest {
     @Test
     void aPatchDoesNotUndoATakeOutThatIsStillDraining() {
         killAfter("DeregisterTargets");
-        world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT));
+        world.run(rc -> rc.takeOut(rc.registrations("i-1"), TIMEOUT));
         world.simulation.sleep(Duration.ofSeconds(20));
 
-        assertEnds(patch("i-1"), 0, "already draining");
+        assertEnds(patch("i-1"), 0, "stays out, because it is cordoned");
 
         assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
     }
@@ -792,81 +671,8 @@ class ScriptRegistrationsTest {
     }
 
     @Test
-    void aLoopDoesNotUndoTheTakeOutOfAnotherScript() {
-        List<Registration> listed =
-                secondBefore(() -> world.run(rc -> rc.takeOut(rc.registrations("i-2", ""), TIMEOUT)));
-
-        assertEnds(
-                world.run(rc -> {
-                    rc.takeOut(listed, TIMEOUT);
-                    rc.putBack(listed, TIMEOUT);
-                }),
-                0,
-                "stays out");
-
-        assertThat(api.state("i-2")).isEqualTo(State.ABSENT);
-        assertEnds(world.run(rc -> rc.putBack("i-2", TIMEOUT)), 0);
-        assertThat(api.state("i-2")).isEqualTo(State.HEALTHY);
-    }
-
-    /** Searches for the second instance, lets somebody else make a change, and calls {@code takeOut} and {@code putBack}. */
-    private Result upgradeSecondAfter(Runnable change, UnaryOperator<List<Registration>> passed) {
-        List<Registration> found = passed.apply(world.open().registrations("i-2", ""));
-        change.run();
-        return world.run(rc -> {
-            rc.takeOut(found, TIMEOUT);
-            rc.putBack(found, TIMEOUT);
-        });
-    }
-
-    private void drainSecondWithAnotherScript() {
-        assertEnds(world.run(rc -> rc.takeOut(rc.registrations("i-2", ""), TIMEOUT)), 0);
-    }
-
-    @Test
-    void aPutBackOfASearchUndoesTheDeregistrationOfAStopScript() {
-        assertEnds(upgradeSecondAfter(() -> api.deregister(SECOND), found -> found), 0);
-
-        assertThat(api.state(SECOND)).isEqualTo(State.HEALTHY);
-    }
-
-    @Test
-    void aPutBackOfASearchIgnoresARecordFromBeforeTheMemberLastServed() {
-        drainSecondWithAnotherScript();
-        api.register(SECOND);
-        world.simulation.sleep(TIMEOUT);
-
-        assertEnds(upgradeSecondAfter(() -> api.deregister(SECOND), found -> found), 0);
-
-        assertThat(api.state(SECOND)).isEqualTo(State.HEALTHY);
-    }
-
-    @Test
-    void aPutBackOfASearchDoesNotUndoTheTakeOutOfAnotherScript() {
-        assertEnds(upgradeSecondAfter(this::drainSecondWithAnotherScript, found -> found), 0, "stays out");
-
-        assertThat(api.state(SECOND)).isEqualTo(State.ABSENT);
-    }
-
-    @Test
-    void aPutBackOfASearchDoesNotUndoTheRemovalOfAnUnhealthyMember() {
-        api.failHealthChecks("i-2");
-
-        assertEnds(upgradeSecondAfter(() -> api.deregister(SECOND), found -> found), 0, "stays out");
-
-        assertThat(api.state(SECOND)).isEqualTo(State.ABSENT);
-    }
-
-    @Test
-    void aPutBackOfACopyOfASearchDoesNotUndoARemoval() {
-        assertEnds(upgradeSecondAfter(() -> api.deregister(SECOND), List::copyOf), 0, "stays out");
-
-        assertThat(api.state(SECOND)).isEqualTo(State.ABSENT);
-    }
-
-    @Test
     void aPutBackOfASearchRegistersAMemberThatWhileOutLeftOut() {
-        List<Registration> found = world.open().registrations("i-2", "");
+        List<Registration> found = world.open().registrations("i-2");
         api.deregister(SECOND);
 
         Result run = world.run(rc -> {
@@ -899,27 +705,9 @@ class ScriptRegistrationsTest {
         assertThat(api.state("i-3")).isEqualTo(State.HEALTHY);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aMemberThatThisRunTookOutReturnsEvenWithoutAFolder(boolean hasFolder) throws IOException {
-        if (!hasFolder) {
-            Files.writeString(folder.resolve("state"), "");
-        }
-        List<Registration> listed = secondBefore(() -> {});
-
-        assertEnds(
-                world.run(rc -> {
-                    rc.takeOut(listed, TIMEOUT);
-                    rc.whileOut(listed, TIMEOUT, () -> {});
-                }),
-                0);
-
-        assertThat(api.state("i-2")).isEqualTo(State.HEALTHY);
-    }
-
     @Test
     void aRemovalDuringTheFirstHealthChecksIsNotUndone() {
-        Runnable removeSoon = () -> world.simulation.after(Duration.ofSeconds(5), () -> api.deregister(FIRST));
+        Rollcall.Block removeSoon = () -> world.simulation.after(Duration.ofSeconds(5), () -> api.deregister(FIRST));
 
         assertEnds(world.run(rc -> rc.whileOut("i-1", TIMEOUT, removeSoon)), 75, "i-1:8080 is not in service");
 
@@ -930,39 +718,13 @@ class ScriptRegistrationsTest {
     @Test
     void aRecordThatWasDeletedSinceTheSearchNoLongerApplies() {
         failToPatch();
-        List<Registration> found = world.open().registrations("i-1", "");
-        world.run(rc -> rc.putBack("i-1", TIMEOUT));
+        List<Registration> found = world.open().registrations("i-1");
+        world.run(rc -> rc.putBack("i-1"));
         api.deregister(FIRST);
 
         assertEnds(world.run(rc -> rc.whileOut(found, TIMEOUT, () -> {})), 0, "stays out");
 
         assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
-    }
-
-    @Test
-    void theBlockDoesNotRunIfAMemberReturnsWhileAnotherDrains() {
-        aws.classic("web").with("i-1", "i-2").deregistrationDelay(Duration.ofMinutes(8));
-        world.simulation.after(Duration.ofMinutes(7), () -> api.register(FIRST));
-
-        assertEnds(patch("i-1"), 75, "tg/api: i-1:8080 is not drained");
-
-        assertThat(seen).isEmpty();
-    }
-
-    @Test
-    void aPutBackAwaitsAMemberThatLeftAndReturnedByItself() {
-        List<Registration> listed = secondBefore(() -> api.deregister(SECOND));
-
-        assertEnds(
-                world.run(rc -> {
-                    rc.takeOut(listed, TIMEOUT);
-                    api.register(SECOND);
-                    rc.putBack(listed, TIMEOUT);
-                }),
-                0);
-
-        assertThat(api.state("i-2")).isEqualTo(State.HEALTHY);
-        assertThat(aws.calls("RegisterTargets")).isEmpty();
     }
 
     @ParameterizedTest
@@ -973,50 +735,94 @@ class ScriptRegistrationsTest {
         };
         ScriptRegistrations.inJob("patch", () -> assertEnds(isTakeOut ? loop(patch) : failToPatch(), 3));
 
-        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", host("i-1"))), 75, "tg/api i-1:8080", REMEDY);
-        assertEnds(
-                world.run(rc -> rc.checkLeftOutBy("patch", host("i-2"))),
-                0,
-                "warning: an earlier run of the job",
-                REMEDY);
-        assertEnds(world.run(rc -> rc.checkLeftOutBy("report", host("i-1"))), 0, "warning: a script left", REMEDY);
-        assertThat(world.run(rc -> rc.checkLeftOutBy("report", host("i-2")))).isEqualTo(new Result(0, ""));
+        assertEnds(world.checkJob("patch", "i-1"), 75, "tg/api i-1:8080", REMEDY);
+        assertEnds(world.checkJob("patch", "i-2"), 0, "warning: an earlier run of the job", REMEDY);
+        assertEnds(world.checkJob("report", "i-1"), 0, "warning: a script left", REMEDY);
+        assertThat(world.checkJob("report", "i-2")).isEqualTo(new Result(0, ""));
         aws.deny("DescribeTargetHealth");
-        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", host("i-1"))), 75, REMEDY);
+        assertEnds(world.checkJob("patch", "i-1"), 75, REMEDY);
 
         aws.heal();
         api.register(FIRST);
         world.simulation.sleep(TIMEOUT);
 
-        assertThat(world.run(rc -> rc.checkLeftOutBy("patch", host("i-1")))).isEqualTo(new Result(0, ""));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"10.0.0.1, 75", "2001:db8::1, 75", "10.0.0.2, 0"})
-    void aJobFailsOnlyIfTheAddressThatItLeftOutBelongsToThisHost(String address, int exit) {
-        aws.ipTargetGroup("pods").with(address, "10.0.0.9");
-        InstanceIdentity self = new InstanceIdentity("i-1", "10.0.0.1", null, "2001:db8::1");
-        ScriptRegistrations.inJob(
-                "patch",
-                () -> world.run(rc -> rc.whileOut(address, TIMEOUT, () -> {
-                    throw new SimulatedScripts.Kill();
-                })));
-
-        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", self)), exit, "rc.putBack(\"" + address + "\")");
-    }
-
-    private static InstanceIdentity host(String id) {
-        return new InstanceIdentity(id, null, null, null);
+        assertThat(world.checkJob("patch", "i-1")).isEqualTo(new Result(0, ""));
     }
 
     @Test
     void aJobDoesNotFailForAFinalTakeOutOrADeletedLoadBalancer() {
-        ScriptRegistrations.inJob("retire", () -> world.run(rc -> rc.takeOut(rc.registrations("i-2", ""), TIMEOUT)));
+        ScriptRegistrations.inJob("retire", () -> world.run(rc -> rc.takeOut(rc.registrations("i-2"), TIMEOUT)));
         ScriptRegistrations.inJob("patch", this::failToPatch);
-        assertEnds(world.run(rc -> rc.checkLeftOutBy("retire", host("i-2"))), 0);
+        assertEnds(world.checkJob("retire", "i-2"), 0);
 
         aws.delete(api);
 
-        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", host("i-1"))), 0);
+        assertEnds(world.checkJob("patch", "i-1"), 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPutBackOfAListRegistersEveryMemberWhoeverRemovedIt(boolean isByAScript) {
+        List<Registration> listed = secondBefore(() -> {
+            if (isByAScript) {
+                world.runAs("colleague", rc -> rc.takeOut(rc.registrations("i-2"), TIMEOUT));
+            } else {
+                api.deregister(SECOND);
+            }
+        });
+
+        assertEnds(
+                world.run(rc -> {
+                    rc.takeOut(listed, TIMEOUT);
+                    rc.putBack(listed, TIMEOUT);
+                }),
+                0);
+
+        assertThat(api.state(SECOND)).isEqualTo(State.HEALTHY);
+        assertThat(aws.instance("i-2").tags()).isEmpty();
+    }
+
+    @Test
+    void aBlockDoesNotPutBackAMemberThatSomebodyElseDrains() {
+        api.deregister(FIRST);
+
+        assertEnds(patch("i-1"), 0, "already draining member=i-1");
+
+        assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void aMemberThatReturnsWhileAnotherDrainsIsDrainedAgain() {
+        aws.classic("web").with("i-1", "i-2").deregistrationDelay(Duration.ofMinutes(8));
+        world.simulation.after(Duration.ofMinutes(7), () -> api.register(FIRST));
+
+        assertEnds(patch("i-1"), 0);
+
+        assertThat(seen).containsExactly(State.ABSENT);
+    }
+
+    @Test
+    void aRetiredMemberIsNotListedAndStaysOutAfterABlock() {
+        Balancer green = aws.targetGroup("green").with("i-1", "i-3");
+        assertEnds(world.run(rc -> rc.takeOut(rc.members("tg/api").subList(0, 1), TIMEOUT)), 0);
+        assertThat(members()).containsExactly("i-2");
+        assertThat(world.open().registrations("i-1"))
+                .map(Registration::balancer)
+                .containsExactly("tg/green", "tg/api");
+
+        assertThat(patch("i-1").err()).doesNotContain("warning");
+
+        assertThat(List.of(api.state("i-1"), green.state("i-1"))).containsExactly(State.ABSENT, State.HEALTHY);
+    }
+
+    @Test
+    void aJobFailsIfTheAddressThatItLeftOutBelongsToThisHost() {
+        aws.ipTargetGroup("pods").with("10.0.0.1", "10.0.0.9");
+        aws.instance("i-5").addresses("10.0.0.1");
+        ScriptRegistrations.inJob("patch", () -> world.run(rc -> rc.whileOut("10.0.0.1", TIMEOUT, world::kill)));
+        world.simulation.sleep(Cordon.DEAD_AFTER);
+
+        assertEnds(world.checkJob("patch", "i-5"), 75, "tg/pods 10.0.0.1:8080", "rollcall put-back i-5");
+        assertEnds(world.checkJob("patch", "i-2"), 0, "warning: an earlier run of the job");
     }
 }

@@ -8,9 +8,6 @@ import io.github.rollcall.harness.aws.Balancer.State;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.script.SimulatedScripts.Result;
-import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,10 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,10 +38,8 @@ class ScriptsWithASecondActorTest {
 
     private static final int NEVER = Integer.MAX_VALUE;
 
-    private static ShippedRoll shipped;
-
     enum Roll {
-        /** Runs {@code roll-target-group.java}, which reads the group before each instance. */
+        /** Runs {@code rollcall roll}, which reads the group before each instance. */
         SHIPPED,
         /** Lists the members once, and passes each to {@code whileOut}. */
         WHILE_OUT,
@@ -56,9 +48,13 @@ class ScriptsWithASecondActorTest {
         /** Searches for each instance, and takes it out of both load balancers. */
         BY_INSTANCE;
 
-        void run(SimulatedScripts world, ScriptRegistrations rc, Consumer<String> patch) {
+        Result run(SimulatedScripts world, Consumer<String> patch) {
+            return this == SHIPPED ? world.roll("tg/api", TIMEOUT, patch) : world.run(rc -> loop(rc, patch));
+        }
+
+        private void loop(Rollcall rc, Consumer<String> patch) {
             switch (this) {
-                case SHIPPED -> shipped.run(world.simulation.host(), rc, "api", TIMEOUT, patch);
+                case SHIPPED -> throw new IllegalArgumentException("the roll is no loop of a script");
                 case WHILE_OUT ->
                     rc.members("tg/api")
                             .forEach(member -> rc.whileOut(List.of(member), TIMEOUT, () -> patch.accept(member.id())));
@@ -82,19 +78,6 @@ class ScriptsWithASecondActorTest {
         REGISTER_A_DRAINING_MEMBER,
         FAIL_THE_OTHER_MEMBERS,
         DELETE_THE_TARGET_GROUP
-    }
-
-    @TempDir
-    private Path folder;
-
-    @BeforeAll
-    static void compile(@TempDir Path classes) throws IOException, ClassNotFoundException {
-        shipped = new ShippedRoll(classes);
-    }
-
-    @AfterAll
-    static void unload() throws IOException {
-        shipped.close();
     }
 
     /** The shipped script does not start while a member is draining. */
@@ -129,17 +112,17 @@ class ScriptsWithASecondActorTest {
 
     /** Returns false if the roll has fewer steps. The step is also the seed of the lag and the jitter. */
     private boolean play(Roll roll, Change change, int step, int stepsUntilUndo) {
-        try (SimulatedScripts world = new SimulatedScripts(folder.resolve("step" + step), step)) {
+        try (SimulatedScripts world = new SimulatedScripts(step)) {
             Fleet fleet = new Fleet(world, roll, change, step, stepsUntilUndo);
 
-            Result first = world.run(rc -> roll.run(world, rc, fleet::patch));
+            Result first = roll.run(world, fleet::patch);
 
             String scene = "step " + step + ", first run: " + first;
             fleet.assertOutcome(first, scene);
             if (first.exit() != 0 && !fleet.isDeleted) {
                 fleet.awaitSecondRun();
 
-                Result second = world.run(rc -> roll.run(world, rc, fleet::patch));
+                Result second = roll.run(world, fleet::patch);
 
                 String both = scene + ", second run: " + second;
                 assertThat(second.exit()).as(both).isZero();
@@ -166,7 +149,6 @@ class ScriptsWithASecondActorTest {
         private boolean mayBeOut;
         private boolean isDeleted;
         private boolean isUndone;
-        private boolean isNewSinceTheSearch;
         private int steps;
         private int stepsUntilUndo;
 
@@ -223,7 +205,10 @@ class ScriptsWithASecondActorTest {
                 }
             }
             if (mustStayOut && api.state(CHANGED).isRegistered()) {
-                violations.add("the removal of " + CHANGED + " was undone at " + call.time());
+                // putBack registers every member of its list.
+                if (roll != Roll.THREE_CALLS) {
+                    violations.add("the removal of " + CHANGED + " was undone at " + call.time());
+                }
                 mustStayOut = false;
             }
         }
@@ -242,10 +227,6 @@ class ScriptsWithASecondActorTest {
                     }
                     case REGISTER, REGISTER_A_DRAINING_MEMBER -> {
                         mustStayOut = false;
-                        // whileOut searches only once, so it misses a load balancer that the instance joins afterwards.
-                        isNewSinceTheSearch = roll == Roll.BY_INSTANCE
-                                && change == Change.REGISTER_A_DRAINING_MEMBER
-                                && !patched.isEmpty();
                         api.register(CHANGED);
                     }
                     case FAIL_THE_OTHER_MEMBERS -> api.failHealthChecks("i-1").failHealthChecks("i-3");
@@ -287,10 +268,7 @@ class ScriptsWithASecondActorTest {
         }
 
         void patch(String id) {
-            boolean isOutOfApi = api.state(id) == State.ABSENT
-                    || isDeleted
-                    || isChangeUnnoticed()
-                    || (isNewSinceTheSearch && id.equals(CHANGED.id()));
+            boolean isOutOfApi = api.state(id) == State.ABSENT || isDeleted || isChangeUnnoticed();
             if (!isOutOfApi || (roll == Roll.BY_INSTANCE && web.state(id) != State.ABSENT)) {
                 violations.add("the block started while " + id + " was not drained");
             }
@@ -323,7 +301,7 @@ class ScriptsWithASecondActorTest {
                             .as("%s is patched; %s", id, scene)
                             .isTrue();
                 } else if (!isBack) {
-                    assertThat(run.err()).as(scene).contains("rc.putBack(\"" + id + "\")");
+                    assertThat(run.err()).as(scene).contains("rollcall put-back " + id + "");
                 }
             }
         }

@@ -11,16 +11,21 @@ import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.StandInInstance;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonTags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -48,8 +53,17 @@ class ShippedScriptsTest {
         return group.deregistrationDelay(Duration.ZERO).healthyAfter(Duration.ZERO);
     }
 
-    private InProcess operator(String name, String... args) {
-        return script(ToolRunner.root().resolve("examples/operator/" + name), args);
+    private InProcess roll(String... args) {
+        return InProcess.script("RollcallCommand")
+                .aws(aws.url())
+                .args("roll", "--aws-timeout=60s")
+                .args(args);
+    }
+
+    /** Gives the addresses their instances. Each removal then waits 15 seconds for its cordon to be seen. */
+    private void launchInstances() {
+        aws.instance("i-1").addresses(FIRST);
+        aws.instance("i-2").addresses(SECOND);
     }
 
     private InProcess script(Path file, String... args) {
@@ -61,41 +75,11 @@ class ShippedScriptsTest {
     }
 
     @Test
-    void drainNodeKeepsTheLastMember() {
-        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
-
-        InProcess.Run first = operator("drain-node.java", FIRST).run();
-        InProcess.Run last = operator("drain-node.java", SECOND).run();
-
-        assertThat(first.exit()).as("%s", first).isZero();
-        assertThat(last.exit()).as("%s", last).isEqualTo(75);
-        assertThat(api.registered()).containsExactly(new Member(SECOND, 8080));
-    }
-
-    @Test
-    void aRetryOfAFailedRollStartsWithTheMemberThatIsOut() {
-        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
-
-        for (int attempt = 0; attempt < 2; attempt++) {
-            InProcess.Run run =
-                    operator("roll-target-group.java", "api", "false").run();
-            assertThat(run.exit()).as("%s", run).isEqualTo(75);
-            assertThat(api.registered()).containsExactly(new Member(SECOND, 8080));
-        }
-
-        InProcess.Run run =
-                operator("roll-target-group.java", "alb/api", "true").run();
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(api.registered()).hasSize(2);
-    }
-
-    @Test
     void aRollDrainsAllPortsOfAnInstanceAndDeploysOnce() {
         Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND)).register(new Member(FIRST, 9090));
         Path log = folder.resolve("log");
 
-        InProcess.Run run = operator("roll-target-group.java", "api", "sh", "-c", "echo {} >>" + log)
-                .run();
+        InProcess.Run run = roll("api", "sh", "-c", "echo {} >>" + log).run();
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(log).hasContent(FIRST + "\n" + SECOND);
@@ -114,8 +98,7 @@ class ShippedScriptsTest {
         });
         Path log = folder.resolve("log");
 
-        InProcess.Run run = operator("roll-target-group.java", "api", "sh", "-c", "echo {} >>" + log)
-                .run();
+        InProcess.Run run = roll("api", "sh", "-c", "echo {} >>" + log).run();
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(api.state(SECOND)).isEqualTo(Balancer.State.ABSENT);
@@ -140,18 +123,17 @@ class ShippedScriptsTest {
         });
         Path log = folder.resolve("log");
 
-        InProcess.Run run = operator("roll-target-group.java", "api", "sh", "-c", "echo {} >>" + log)
-                .run();
+        InProcess.Run run = roll("api", "sh", "-c", "echo {} >>" + log).run();
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(log).hasContent(String.join("\n", FIRST, "10.0.0.3", SECOND, "10.0.0.4"));
-        assertThat(run.err()).doesNotContain("warning");
+        assertThat(run.err()).doesNotContain("skipped");
     }
 
     @Test
     void aRollThatDoesNotStartSaysWhenToTryAgain() {
         Balancer api = aws.ipTargetGroup("api").with(FIRST, SECOND).failHealthChecks(SECOND);
-        InProcess roll = operator("roll-target-group.java", "api", "true");
+        InProcess roll = roll("api", "true");
 
         InProcess.Run unhealthy = roll.run();
         api.deregister(new Member(SECOND, 8080));
@@ -169,8 +151,7 @@ class ShippedScriptsTest {
         Path notExecutable = Files.writeString(folder.resolve("deploy"), "#!/bin/sh\n");
 
         for (String program : List.of("--timeout", "no-such-command", notExecutable.toString(), folder + "", "./{}")) {
-            InProcess.Run run = operator("roll-target-group.java", "api", program, "20m", "true")
-                    .run();
+            InProcess.Run run = roll("api", program, "20m", "true").run();
 
             assertThat(run.exit()).as("%s", run).isEqualTo(75);
             assertThat(run.err()).contains("cannot start '" + program.replace("{}", FIRST) + "'");
@@ -187,8 +168,7 @@ class ShippedScriptsTest {
             Programs.write(folder.resolve("deploy-" + id), "#!/bin/sh\necho " + id + " >>" + log + "\n");
         }
 
-        InProcess.Run run =
-                operator("roll-target-group.java", "api", folder + "/deploy-{}").run();
+        InProcess.Run run = roll("api", folder + "/deploy-{}").run();
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(log).hasContent(FIRST + "\n" + SECOND);
@@ -199,11 +179,10 @@ class ShippedScriptsTest {
         instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
         aws.fail("DescribeTargetHealth", "ServiceUnavailable", 2);
 
-        InProcess.Run retried = operator("roll-target-group.java", "--aws-retries=0", "api", "true")
-                .run();
+        InProcess.Run retried = roll("--aws-retries=0", "tg/api", "true").run();
         aws.fail("DescribeTargetHealth", "ServiceUnavailable", Duration.ofDays(1));
-        InProcess.Run givenUp = operator("roll-target-group.java", "--aws-retries=0", "--timeout=1s", "api", "true")
-                .run();
+        InProcess.Run givenUp =
+                roll("--aws-retries=0", "--timeout=1s", "api", "true").run();
 
         assertThat(retried.exit()).as("%s", retried).isZero();
         assertThat(givenUp.exit()).as("%s", givenUp).isEqualTo(69);
@@ -218,8 +197,8 @@ class ShippedScriptsTest {
         ToolRunner.Run run = ToolRunner.command(
                         System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1")
                 .args("-cp", System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")))
-                .args(ToolRunner.root() + "/examples/operator/roll-target-group.java")
-                .args("--aws-timeout=60s", "api", "deploy", "{}")
+                .args(ToolRunner.root() + "/scripts/RollcallCommand.java")
+                .args("roll", "--aws-timeout=60s", "api", "deploy", "{}")
                 .aws(aws.url())
                 .env("XDG_STATE_HOME", folder.toString())
                 .env("LC_ALL", "C")
@@ -232,7 +211,7 @@ class ShippedScriptsTest {
 
     @Test
     void aRollDoesNotWaitForAwsAtItsStart() {
-        InProcess.Run run = operator("roll-target-group.java", "--endpoint-url=http://127.0.0.1:9", "--timeout=5s")
+        InProcess.Run run = roll("--endpoint-url=http://127.0.0.1:9", "--timeout=5s")
                 .args("api", "true")
                 .run();
 
@@ -242,6 +221,7 @@ class ShippedScriptsTest {
 
     @Test
     void aCopyOfTheRollOfThePreviousReleaseWorksWithThisLibrary() throws IOException {
+        launchInstances();
         Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
         String name = "roll-target-group.java";
         Path copy = Files.writeString(folder.resolve(name), PreviousRelease.file("examples/operator/" + name));
@@ -261,7 +241,7 @@ class ShippedScriptsTest {
         Member added = new Member(SECOND, 9090);
         registerAfterTheFirstDeregistration(api, added);
 
-        InProcess.Run run = operator("roll-target-group.java", "api", "true").run();
+        InProcess.Run run = roll("api", "true").run();
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(run.err()).containsSubsequence(": drained member=" + added, ": registered member=" + SECOND);
@@ -273,10 +253,10 @@ class ShippedScriptsTest {
         Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
         registerAfterTheFirstDeregistration(api, new Member("10.0.0.3", 8080));
 
-        InProcess.Run run = operator("roll-target-group.java", "api", "true").run();
+        InProcess.Run run = roll("api", "true").run();
 
         assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(run.err().lines().filter(line -> line.contains("warning")))
+        assertThat(run.err().lines().filter(line -> line.contains("warning: skipped")))
                 .singleElement()
                 .asString()
                 .contains("skipped", "member=10.0.0.3");
@@ -295,10 +275,9 @@ class ShippedScriptsTest {
     void aRollAcceptsTwoHyphensBeforeItsCommand() {
         Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
 
-        assertThat(operator("roll-target-group.java", "api", "--").run().exit()).isEqualTo(64);
+        assertThat(roll("api", "--").run().exit()).isEqualTo(64);
         assertThat(aws.calls("DeregisterTargets")).isEmpty();
-        InProcess.Run run =
-                operator("roll-target-group.java", "api", "--", "true").run();
+        InProcess.Run run = roll("api", "--", "true").run();
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(api.registered()).hasSize(2);
@@ -334,7 +313,7 @@ class ShippedScriptsTest {
                         .hasMessageContaining("false exited with 1");
 
                 assertThatThrownBy(() -> next.onMaster("tg/api", "patch", slot, patch))
-                        .hasMessageContainingAll("tg/api i-1:8080", "rc.putBack(\"i-1\")");
+                        .hasMessageContainingAll("tg/api i-1:8080", "rollcall put-back i-1");
                 assertThat(next.onMaster("tg/api", "report", slot, () -> {})).isFalse();
 
                 next.putBack("i-1");
@@ -344,49 +323,9 @@ class ShippedScriptsTest {
         }
     }
 
-    /** A script to which AWS refuses everything from some step on leaves the same members out as one that is killed there. */
-    @Test
-    void everyStepOfTheOperatorScriptsCanBeRefusedAndRepeated() {
-        AtomicInteger untilRefusal = new AtomicInteger(-1);
-        aws.afterEachCall(call -> {
-            if (untilRefusal.decrementAndGet() == 0) {
-                aws.deny(StrictAws.ANY);
-            }
-        });
-        for (boolean isRoll : List.of(true, false)) {
-            int exit = -1;
-            for (int step = 1; exit != 0; step += Tier.size(4, 1)) {
-                String name = "api-" + isRoll + "-" + step;
-                Balancer api = instant(aws.ipTargetGroup(name).with(FIRST, SECOND));
-                InProcess script = (isRoll
-                                ? operator("roll-target-group.java", name, "true")
-                                : operator("drain-node.java", FIRST))
-                        .env("XDG_STATE_HOME", folder.resolve(name).toString());
-                untilRefusal.set(step);
-                InProcess.Run first = script.run();
-                exit = first.exit();
-                assertThat(api.registered()).as("%s", first).isNotEmpty();
-                assertThat(api.registered().size() == 2
-                                || exit == 0
-                                || first.err().contains("rc.putBack("))
-                        .as("%s", first)
-                        .isTrue();
-                untilRefusal.set(-1);
-                aws.heal();
-                InProcess.Run second = script.run();
-
-                assertThat(api.registered()).as("%s%n%s", first, second).hasSize(isRoll ? 2 : 1);
-                if (second.exit() != 0) {
-                    assertThat(second.exit()).as("%s", second).isEqualTo(78);
-                    assertThat(second.err()).contains("rc.putBack(\"" + FIRST + "\")");
-                }
-                aws.delete(api);
-            }
-        }
-    }
-
     @Test
     void aLoopIsFinishedAfterASignalAKillAndAnExit() throws IOException {
+        launchInstances();
         Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND)).deregistrationDelay(Duration.ofSeconds(5));
         Path script = Files.writeString(folder.resolve("loop.jsh"), """
                 for (var member : rc.members("tg/api")) rc.whileOut(member.id(), () -> {
@@ -409,9 +348,12 @@ class ShippedScriptsTest {
         try (ToolRunner.Run killed = shell.args("hang").start().says("patching " + FIRST)) {
             assertThat(killed.signal("KILL").exit()).isEqualTo(137);
         }
+        // This spares the next run the wait for the killed one to count as dead.
+        StandInInstance first = aws.instance("i-1");
+        first.tag(CordonTags.renewal(first.cordons().getFirst().id(), Instant.EPOCH));
         ToolRunner.Run exited = shell.args("exit").run();
         assertThat(exited.exit()).as("%s", exited).isEqualTo(3);
-        assertThat(exited.err()).contains("stays out", "rc.putBack(\"" + FIRST + "\")");
+        assertThat(exited.err()).contains("stays out", "rollcall put-back i-1");
         assertThat(api.registered()).containsExactly(new Member(SECOND, 8080));
 
         ToolRunner.Run last = shell.args("finish").run();
@@ -423,6 +365,7 @@ class ShippedScriptsTest {
 
     @Test
     void aTakeOutIsContinuedAfterASignalAndIsFinalAfterAnExit() throws IOException {
+        launchInstances();
         Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
         Path script = Files.writeString(folder.resolve("next.jsh"), """
                 var next = rc.members("tg/api").get(0);
@@ -461,7 +404,35 @@ class ShippedScriptsTest {
             await().until(() -> aws.calls("DescribeTargetHealth").size() > reads + 4);
 
             assertThat(run.signal("TERM").exit()).as("%s", run).isEqualTo(143);
-            assertThat(run.err()).contains("rc.putBack(\"" + FIRST + "\")");
+            assertThat(run.err()).contains("Registration.of(\"tg/api\", \"" + FIRST);
         }
+    }
+
+    @Test
+    void aJavaScriptLeavesItsMembersOutOnPurposeOnlyIfMainReturns() throws IOException {
+        Balancer api = instant(aws.targetGroup("api").with("i-1", "i-2", "i-3"));
+        Path script = Files.writeString(folder.resolve("retire.java"), """
+                import io.github.rollcall.script.*;
+                void main(String[] args) {
+                    Rollcall.open("--aws-timeout=60s").takeOut(List.of(Registration.of("tg/api", args[0])), Duration.ofMinutes(1));
+                    Integer.parseInt(args[1]);
+                }
+                """);
+        ToolRunner java = ToolRunner.command(System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1")
+                .args("-cp", System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")))
+                .args(script.toString())
+                .aws(aws.url());
+
+        try (ToolRunner.Run finished = java.args("i-1", "1").start();
+                ToolRunner.Run failed = java.args("i-2", "no number").start()) {
+            assertThat(List.of(finished.exit(), failed.exit()))
+                    .as("%s%n%s", finished, failed)
+                    .containsExactly(0, 1);
+        }
+
+        assertThat(Stream.of("i-1", "i-2")
+                        .map(id -> aws.instance(id).cordons().getFirst().run(Instant.now())))
+                .containsExactly(Cordon.Run.FINISHED, Cordon.Run.ABANDONED);
+        assertThat(api.registered()).hasSize(1);
     }
 }

@@ -1,126 +1,147 @@
 package io.github.rollcall.script;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.internal.InstanceAddresses;
-import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.StrictAws;
-import io.github.rollcall.script.internal.traffic.ScriptLife;
+import io.github.rollcall.script.internal.Clients;
+import io.github.rollcall.script.internal.ScriptOptions;
+import io.github.rollcall.script.internal.balancer.ScriptClock;
+import io.github.rollcall.script.internal.commands.FleetRoll;
+import io.github.rollcall.script.internal.commands.WaitProgress;
+import io.github.rollcall.script.internal.cordon.ScriptLife;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
-import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
+import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Runs scripts one after another on a simulated clock, with one AWS account and one state folder. */
-final class SimulatedScripts implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofMinutes(10);
-    static final int KILLED = 137;
+/** Runs scripts on a simulated clock, with one AWS account. The scripts share nothing else, as if each ran on another computer. */
+public final class SimulatedScripts implements AutoCloseable {
+    public static final Duration TIMEOUT = Duration.ofMinutes(10);
+    public static final int KILLED = 137;
+    public static final String OPERATOR = "operator";
 
-    /** Ends a run as SIGKILL does. The code under test makes no request and writes no file while an Error passes. */
-    static final class Kill extends Error {
+    /** Unwinds a run that was killed. */
+    private static final class Kill extends Error {
         private static final long serialVersionUID = 1;
     }
 
     /** The exit code and the standard error of a run. */
-    record Result(int exit, String err) {}
+    public record Result(int exit, String err) {}
 
-    final Simulation simulation;
-    final StrictAws aws;
-    final Map<String, InstanceAddresses.Listed> hosts = new HashMap<>();
-    private final Path state;
-    private AwsClients clients;
-    final AtomicInteger deniedLookups = new AtomicInteger();
-    private volatile Optional<RollcallException> ec2Failure = Optional.empty();
+    /** What one run has instead of a process. */
+    public record RunContext(String owner, AwsClients aws, ScriptClock clock) {}
 
-    SimulatedScripts(Path state) {
-        this(state, 1);
+    public final Simulation simulation;
+    public final StrictAws aws;
+    private final Deque<String> running = new ConcurrentLinkedDeque<>();
+    private Optional<Path> recordFiles = Optional.empty();
+
+    public SimulatedScripts() {
+        this(1);
     }
 
-    SimulatedScripts(Path state, long seed) {
-        this.state = state;
+    public SimulatedScripts(long seed) {
         simulation = new Simulation(seed);
         aws = new StrictAws(simulation);
-        clients = aws.clients("script", 2);
     }
 
-    /** Makes later runs call this account over HTTP with this access key. */
-    void useKey(String id) {
-        connect(Map.of(
-                "AWS_ACCESS_KEY_ID", id,
-                "AWS_SECRET_ACCESS_KEY", "test",
-                "AWS_CONFIG_FILE", "/dev/null",
-                "AWS_SHARED_CREDENTIALS_FILE", "/dev/null",
-                "AWS_EC2_METADATA_DISABLED", "true"));
+    /** Gives the later runs a folder with the files of an earlier release. */
+    public void useRecordFiles(Path folder) {
+        recordFiles = Optional.of(folder);
     }
 
-    private void connect(Map<String, String> variables) {
-        clients = new AwsClients(
-                new AwsClients.Settings(StrictAws.REGION, aws.url(), Duration.ofMinutes(1), 0),
-                new InstanceMetadataClient(variables),
-                variables);
+    private ScriptRegistrations registrations(RunContext process) {
+        return new ScriptRegistrations(process.aws(), process.clock(), () -> recordFiles);
     }
 
-    /** Returns the entry point of a new run. */
-    ScriptRegistrations open() {
-        return new ScriptRegistrations(clients, this::host, SimulatedClock.of(simulation.host()), state);
+    private Rollcall entryPoint(RunContext process) {
+        ScriptOptions options = ScriptOptions.parse(Map.of());
+        return new Rollcall(options, new Clients(options, process.aws(), registrations(process)));
     }
 
-    private Optional<InstanceAddresses.Listed> host(String id) {
-        if (ec2Failure.isPresent()) {
-            deniedLookups.incrementAndGet();
-            throw ec2Failure.get();
-        }
-        return Optional.ofNullable(hosts.get(id));
+    /** Returns an entry point whose end is never observed, as at the shell's prompt. */
+    public Rollcall open() {
+        return entryPoint(new RunContext(OPERATOR, aws.clients(OPERATOR, 2), SimulatedClock.of(simulation.host())));
     }
 
-    /** Makes every later lookup of an instance fail. */
-    void denyEc2() {
-        ec2Failure = Optional.of(new RollcallException(ExitCode.REFUSED, "ec2:DescribeInstances is denied"));
+    public Result run(Consumer<Rollcall> script) {
+        return runAs(OPERATOR, script);
     }
 
-    /** Makes EC2 throttle every later lookup of an instance. */
-    void throttleEc2() {
-        ec2Failure = Optional.of(new RollcallException(ExitCode.TEMPORARY, "throttled by AWS"));
+    public Result runAs(String owner, Consumer<Rollcall> script) {
+        return runProcess(owner, process -> script.accept(entryPoint(process)));
     }
 
-    /** Selects a profile whose configuration stays the same, and whose process now prints this key. */
-    void useProfile(Path folder, String id) throws IOException {
-        Path keys = Files.writeString(
-                folder.resolve("keys"),
-                "{\"Version\": 1, \"AccessKeyId\": \"" + id + "\", \"SecretAccessKey\": \"test\"}");
-        Path config = Files.writeString(folder.resolve("config"), "[default]\ncredential_process = cat " + keys + "\n");
-        // Without AWS_PROFILE, the key in the variables of this process would apply.
-        connect(Map.of(
-                "AWS_PROFILE", "default",
-                "AWS_CONFIG_FILE", config.toString(),
-                "AWS_SHARED_CREDENTIALS_FILE", "/dev/null",
-                "AWS_EC2_METADATA_DISABLED", "true"));
+    /** Makes the check that follows {@code onMaster} on a node that has not run the job. */
+    Result checkJob(String job, String self) {
+        return runProcess(OPERATOR, process -> registrations(process).checkLeftOutBy(job, self));
     }
 
-    Result run(Consumer<ScriptRegistrations> script) {
+    /** Rolls a fleet with a callback in place of the command. */
+    public Result roll(String fleet, Duration timeout, Consumer<String> deploy) {
+        return rollAs(OPERATOR, fleet, timeout, deploy);
+    }
+
+    public Result rollAs(String owner, String fleet, Duration timeout, Consumer<String> deploy) {
+        return runProcess(
+                owner,
+                process -> new FleetRoll(
+                                registrations(process),
+                                new WaitProgress(process.clock(), Optional.empty()),
+                                fleet,
+                                timeout,
+                                entryPoint(process)::instances)
+                        .run((id, _) -> () -> deploy.accept(id)));
+    }
+
+    public Result runProcess(String owner, Consumer<RunContext> main) {
+        Simulation.Host host = simulation.host();
+        running.push(owner);
         try (InProcess.Recording log = new InProcess.Recording()) {
-            try (ScriptLife life = ScriptLife.begin("script.jsh", List.of())) {
-                script.accept(open());
+            try (ScriptLife life = ScriptLife.begin()) {
+                main.accept(new RunContext(owner, aws.clients(owner, 2), SimulatedClock.of(host)));
                 life.finish();
                 return new Result(0, log.err());
             } catch (RollcallException e) {
                 return new Result(e.exit(), log.err() + e.getMessage());
-            } catch (Kill e) {
+            } catch (Kill _) {
                 return new Result(KILLED, log.err());
             } finally {
                 Thread.interrupted();
+                host.kill();
+                running.remove(owner);
+                aws.reconnect(owner);
             }
         }
+    }
+
+    /** Starts a script at the same time as the test's own, and returns its result when it has ended. */
+    public Supplier<Result> start(String owner, Duration delay, Consumer<Rollcall> script) {
+        CompletableFuture<Result> result = new CompletableFuture<>();
+        simulation.host().start(owner, () -> {
+            simulation.sleep(delay);
+            result.complete(runAs(owner, script));
+        });
+        return () -> {
+            assertThat(simulation.runUntil(result::isDone, Duration.ofHours(2))).isTrue();
+            return result.join();
+        };
+    }
+
+    /** Ends the innermost run as SIGKILL does. None of its further requests reaches AWS. */
+    public void kill() {
+        aws.cutOff(running.element());
+        throw new Kill();
     }
 
     @Override

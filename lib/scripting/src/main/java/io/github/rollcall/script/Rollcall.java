@@ -10,7 +10,8 @@ import io.github.rollcall.script.internal.EtcdPatience;
 import io.github.rollcall.script.internal.Keys;
 import io.github.rollcall.script.internal.Notices;
 import io.github.rollcall.script.internal.ScriptOptions;
-import io.github.rollcall.script.internal.traffic.BalancerName;
+import io.github.rollcall.script.internal.balancer.BalancerName;
+import io.github.rollcall.script.internal.cordon.ScriptLife;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
@@ -18,7 +19,6 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
 import io.github.rollcall.tool.internal.LogQueue;
 import io.github.rollcall.tool.internal.UncaughtFailures;
-import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -82,6 +82,7 @@ public final class Rollcall implements AutoCloseable {
     public static Rollcall open(String... options) {
         Log.configure(Log.Format.text, Level.INFO);
         UncaughtFailures.exitWithTheirCode(LOG);
+        ScriptLife.beginInMain();
         LogQueue.OF_PROCESS.startForMain();
         return open(System.getenv(), options);
     }
@@ -125,19 +126,15 @@ public final class Rollcall implements AutoCloseable {
         String name = fleet(fleet);
         List<String> instances = jobs().instances(name);
         if (BalancerName.isBalancer(name)) {
-            try {
-                clients.registrations().warnOfOmitted(name, instances);
-            } catch (InvalidPathException e) {
-                // In cron's locale, Java cannot use a home folder whose name is not ASCII.
-                Log.of(name).debug("cannot look for members that a script left out: " + e.getMessage());
-            }
+            clients.registrations().warnOfOmitted(name, instances);
         }
         return instances;
     }
 
     /**
-     * Returns the members of a load balancer or target group, including those that are draining or that {@link #takeOut(String)} has
-     * taken out. The members of {@link #leftOut} come first, so that a loop over this list continues where an interrupted run stopped.
+     * Returns the members of a load balancer or target group, including those that are draining. Cordoned members come first, with the
+     * owner and the reason, so that a loop over this list continues where a failed run stopped. Terminated instances are omitted, and so
+     * are the members that a finished script has passed to {@link #takeOut(List, Duration)}.
      */
     public List<Registration> members(String balancer) {
         return clients.registrations().members(balancer);
@@ -162,18 +159,14 @@ public final class Rollcall implements AutoCloseable {
         clients.registrations().awaitHealthy(balancer, count, timeout);
     }
 
-    /**
-     * Returns the members that an earlier run took out with {@code whileOut} and did not get back into service. In a script of the
-     * shell, this includes the members that an interrupted run of the same script passed to {@code takeOut}.
-     */
+    /** Returns the members that a script has left out, because it failed or died. */
     public List<Registration> leftOut(String balancer) {
         return clients.registrations().leftOut(balancer);
     }
 
     /**
-     * Returns where an instance or an address is registered in the region. An instance is also found by its private addresses.
-     * This needs one request for each target group. If you pass the unchanged list to {@code takeOut}, {@code putBack} or
-     * {@code whileOut}, that call also covers the registrations that an interrupted run left out.
+     * Returns where an instance or an address is registered in the region, and the members that its cordons have recorded. An instance is
+     * also found by its private addresses. This needs one request for each target group.
      */
     public List<Registration> registrations(String instanceOrAddress) {
         return registrations(instanceOrAddress, "");
@@ -195,25 +188,30 @@ public final class Rollcall implements AutoCloseable {
         return clients.registrations().withSameServer(members, timeout);
     }
 
-    /**
-     * Drains an instance or address from every load balancer, and keeps it out until {@link #putBack(String)} is called. It refuses
-     * whatever {@link #whileOut(String, Block)} refuses, and has the same timeout of 10 minutes. If the drain fails or a signal arrives
-     * during it, the members are registered again. It warns if an earlier call holds the instance, because one {@code putBack} ends both.
-     *
-     * @throws RollcallException with 75 if no healthy member would remain, for example because a script has taken out the other member
-     *     of a pair; with 78 if the instance is in no load balancer or in a QUIC target group
-     */
+    /** Calls {@link #takeOut(String, String)} without a reason. */
     public void takeOut(String instance) {
-        clients.registrations().takeOut(instance, WAIT);
+        takeOut(instance, "");
     }
 
     /**
-     * Deregisters members and waits until they are drained. If that fails, the members are not registered again. Unlike {@link
-     * #takeOut(String)}, it also deregisters the last healthy member, and logs a warning.
+     * Cordons an instance until {@link #putBack(String)} is called, and drains it from every load balancer, with a timeout of 10 minutes.
+     * If the drain fails or a signal arrives during it, the members are registered again.
+     *
+     * @param instance an instance ID, or an address, which stands for its instance
+     * @param reason is shown to colleagues, and has at most 256 characters
+     * @throws RollcallException with 75 if no healthy member would remain; with 78 if the instance does not exist, or is in a QUIC
+     *     target group
+     */
+    public void takeOut(String instance, String reason) {
+        clients.registrations().takeOut(clients.registrations().host(instance, WAIT), reason, false, WAIT);
+    }
+
+    /**
+     * Cordons exactly these members, deregisters them, and waits until they are drained. If that fails, they are not registered again.
+     * Unlike {@link #takeOut(String)}, it also deregisters the last healthy member, and logs a warning.
      *
      * @param timeout the longest wait for all members, and the time for which a failed request is retried
-     * @throws RollcallException with 75 if no healthy member would remain because an interrupted run of the same {@code .jsh} script
-     *     has left a member out, after it had put another one back
+     * @throws RollcallException with 75 if no healthy member would remain while an unfinished script has left another member out
      */
     public void takeOut(List<Registration> members, Duration timeout) {
         clients.registrations().takeOut(members, timeout);
@@ -231,11 +229,8 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Registers members, and waits until those that were healthy are in service. Members that were draining stay out, unless a
-     * script took them out. So do members that somebody else had deregistered before this run's {@code takeOut}.
-     *
-     * <p>If the list is the unchanged result of {@link #registrations}, every member that was in service when it was listed is
-     * registered, unless another script of this user on this host took it out before this run's {@code takeOut}.
+     * Registers members, ends their cordons, and waits until those that were healthy are in service. A member stays out, with a warning,
+     * if its whole instance is cordoned.
      *
      * @param timeout the longest wait for all members, and the time for which a failed request is retried
      */
@@ -244,13 +239,13 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Registers an instance or address wherever a script of this user took it out, even if that script was killed. It waits for at
-     * most 10 minutes.
+     * Ends the cordons of an instance, whoever wrote them, and registers their members. It waits for at most 10 minutes until those that
+     * were healthy are in service.
      *
-     * @throws RollcallException with 78 if nothing is recorded and the instance is not in service
+     * @throws RollcallException with 75 if a script that is still running has cordoned the instance; with 78 if it does not exist
      */
     public void putBack(String instance) {
-        clients.registrations().putBack(instance, WAIT);
+        var _ = clients.registrations().putBack(clients.registrations().host(instance, WAIT), WAIT);
     }
 
     /**
@@ -263,9 +258,10 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Runs a block while an instance is out of every load balancer. It continues with an instance that an earlier call left out.
+     * Runs a block while an instance is cordoned and out of every load balancer. It continues with an instance that a failed run has
+     * left out. If a lasting cordon covers the instance too, it stays out after the block.
      *
-     * @throws RollcallException with 78 if the instance is in no load balancer
+     * @throws RollcallException with 78 if the instance does not exist
      * @see #whileOut(List, Duration, Block)
      */
     public void whileOut(String instance, Duration timeout, Block block) {
@@ -273,7 +269,7 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Takes members out, waits for the drain, runs a block, and puts them back. If the drain fails or a signal arrives during it,
+     * Cordons members, waits for the drain, runs a block, and puts them back. If the drain fails or a signal arrives during it,
      * the block does not run and the members are registered again. If the block fails, they are deregistered again and stay out. A member that somebody else has
      * deregistered since it was listed also stays out. If the list is empty, the block does not run.
      *
@@ -345,7 +341,7 @@ public final class Rollcall implements AutoCloseable {
                         slot,
                         () -> ScriptRegistrations.inJob(job, unchecked(block)));
         if (!hasRun) {
-            clients.registrations().checkLeftOutBy(job, options.identity().instance());
+            clients.registrations().checkLeftOutBy(job, self());
         }
         return hasRun;
     }

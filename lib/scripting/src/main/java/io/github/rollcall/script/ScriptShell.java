@@ -1,8 +1,8 @@
 package io.github.rollcall.script;
 
+import io.github.rollcall.script.internal.cordon.ScriptLife;
 import io.github.rollcall.script.internal.shell.InteractiveShell;
 import io.github.rollcall.script.internal.shell.ScriptRun;
-import io.github.rollcall.script.internal.traffic.ScriptLife;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.TextFiles;
@@ -35,17 +35,17 @@ public final class ScriptShell {
                         ExitCode.USAGE, file + " is not a JShell script; run it with jbang, without the word shell");
             }
             String script = read(file);
-            return runScript(words.get(0), String.valueOf(file.getFileName()), script, words.subList(1, words.size()));
+            return runScript(words.get(0), script, words.subList(1, words.size()));
         }
         if (isInputATerminal()) {
             return InteractiveShell.run();
         }
         String script = TextFiles.text("standard input", System.in.readAllBytes());
-        return runScript("standard input", script, script, List.of());
+        return runScript("standard input", script, List.of());
     }
 
-    private static int runScript(String name, String identity, String script, List<String> arguments) {
-        try (ScriptLife life = ScriptLife.begin(identity, arguments)) {
+    private static int runScript(String name, String script, List<String> arguments) {
+        try (ScriptLife life = ScriptLife.begin()) {
             int code = ScriptRun.run(name, script, arguments);
             life.finish();
             return code;

@@ -15,15 +15,12 @@
  *
  * <ul>
  *   <li>A script keeps the last healthy member in service: {@code LastMemberRule}. Tested by {@code LastMemberRuleTest}.
- *   <li>An interrupted loop does not empty a load balancer: {@code RollDetector}, {@code LastMemberGuard}. Tested by
- *       {@code RepeatedLoopTest}.
- *   <li>A record acts only in its own account: {@code AccountRule}. Tested by {@code AccountRuleTest} and {@code TwoAccountsTest}.
- *   <li>A script puts back only the members that it took out: {@code MemberLookup}, {@code ChangedMember}. Tested by
- *       {@code ScriptsWithASecondActorTest}.
- *   <li>A member whose block has failed is deregistered again: {@code RegistrationChange}, {@code BlockWatch}. Tested by
- *       {@code SafeDefaultsTest}.
- *   <li>A script records a member before it deregisters that member: {@code RegistrationChange}, {@code DeregistrationRecords}.
- *       Tested by {@code ScriptRegistrationsTest}, {@code InterruptedScriptsTest}.
+ *   <li>Neither an interrupted loop nor two operators empty a load balancer: {@code LastMemberGuard}. Tested by
+ *       {@code RepeatedLoopTest} and {@code CordonScriptsTest}.
+ *   <li>A block ends only its own cordon and those of failed runs: {@code TakeoverRule}, {@code MemberReturn}. Tested by
+ *       {@code CordonScriptsTest} and {@code ScriptsWithASecondActorTest}.
+ *   <li>A member whose block has failed is deregistered again: {@code BlockWatch}. Tested by {@code SafeDefaultsTest}.
+ *   <li>A script records a member before it deregisters that member: {@code MemberRemoval}. Tested by {@code InterruptedScriptsTest}.
  * </ul>
  */
 package io.github.rollcall.script;

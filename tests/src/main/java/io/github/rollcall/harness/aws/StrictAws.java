@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -87,6 +88,7 @@ public final class StrictAws implements AutoCloseable {
     private final List<Fault> faults = new ArrayList<>();
     private final List<Call> calls = new ArrayList<>();
     private final List<Consumer<Call>> listeners = new ArrayList<>();
+    private final Set<String> cutOff = ConcurrentHashMap.newKeySet();
     private final Set<String> gone = new HashSet<>();
     private final Set<String> foreign = new HashSet<>();
     private final List<Span> stalls = new ArrayList<>();
@@ -284,6 +286,16 @@ public final class StrictAws implements AutoCloseable {
         return new Span(now(), now() + time.toNanos());
     }
 
+    /** Refuses the requests of a caller without recording them, as if its process had been killed. */
+    public void cutOff(String name) {
+        cutOff.add(name);
+    }
+
+    /** Undoes {@link #cutOff}. */
+    public void reconnect(String name) {
+        cutOff.remove(name);
+    }
+
     /** Ends all faults. The limits and the lag remain. */
     public synchronized StrictAws heal() {
         faults.clear();
@@ -344,6 +356,9 @@ public final class StrictAws implements AutoCloseable {
 
     /** Processes one request after its latency. */
     SdkResponse handle(Api api, String caller, SdkRequest request) {
+        if (cutOff.contains(caller)) {
+            throw Api.error("AccessDenied", "The caller was cut off");
+        }
         Duration delay = locked(() -> slowness.contains(now()) ? latency : Duration.ZERO);
         if (!delay.isZero()) {
             sleeper.accept(delay);

@@ -29,7 +29,6 @@ import io.github.rollcall.membership.internal.KeyObserver;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.script.Registration;
 import io.github.rollcall.script.SimulatedClock;
-import io.github.rollcall.script.internal.traffic.Hosts;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -276,14 +275,11 @@ final class WayOutFixture implements AutoCloseable {
     }
 
     private int takeOut(Run process) {
-        Hosts refusing = id -> {
-            throw new RollcallException(ExitCode.REFUSED, "ec2:DescribeInstances is not allowed");
-        };
+        if (!canSearch) {
+            aws.deny("DescribeInstances");
+        }
         ScriptRegistrations script = new ScriptRegistrations(
-                aws.clients("script", 2),
-                canSearch ? id -> Optional.empty() : refusing,
-                SimulatedClock.of(process.host()),
-                state);
+                aws.clients("script", 2), SimulatedClock.of(process.host()), () -> Optional.of(state));
         try {
             script.takeOut(
                     canSearch ? List.of(Registration.of("tg/" + named, ID)) : script.registrations(ID, ""), TIMEOUT);

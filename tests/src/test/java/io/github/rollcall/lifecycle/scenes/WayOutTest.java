@@ -33,7 +33,7 @@ class WayOutTest {
             a notice during a stop     | 0 hook  | 0 hook          | 0 hook   | 0 hook        | 0
             a return                   | 0 hook  | -               | 0 hook   | 0 hook        | -
             a restart midway           | 0 hook  | 0 hook          | 0 hook   | 0 hook        | 0
-            a successor                | 75      | 75              | 0        | 0             | 75
+            a successor                | 75      | 75              | 0        | 0             | 0
             a successor and a notice   | 0 hook  | 0 hook          | 0 hook   | 0 hook        | 0
             a late successor           | 0 hook  | 0 hook          | -        | -             | -
             throttling                 | 0 hook  | 0 hook          | 0 hook   | 0 hook        | 0
@@ -105,7 +105,9 @@ class WayOutTest {
                 succeedAfter(it, ofSeconds(15));
                 it.simulation.sleep(ofMinutes(15));
                 assertThat(it.aws.calls(DEREGISTER)).hasSize(1);
-                assertThat(it.api.state(WayOutFixture.ID)).isEqualTo(State.HEALTHY);
+                // The successor obeys the cordon of a script.
+                assertThat(it.api.state(WayOutFixture.ID))
+                        .isEqualTo(it.caller == Caller.SCRIPT ? State.ABSENT : State.HEALTHY);
             }
             case "a successor and a notice" -> {
                 succeedAfter(it, ofSeconds(8));

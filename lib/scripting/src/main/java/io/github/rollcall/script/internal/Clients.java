@@ -3,8 +3,7 @@ package io.github.rollcall.script.internal;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.SeparateClients;
 import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.script.internal.traffic.Hosts;
-import io.github.rollcall.script.internal.traffic.ScriptClock;
+import io.github.rollcall.script.internal.balancer.ScriptClock;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
@@ -25,8 +24,9 @@ public final class Clients implements AutoCloseable {
         this.options = options;
     }
 
-    /** Uses the given registrations, which can run on another clock. */
-    public Clients(ScriptOptions options, ScriptRegistrations registrations) {
+    /** Uses the given clients and registrations, which can run on another clock. */
+    public Clients(ScriptOptions options, AwsClients aws, ScriptRegistrations registrations) {
+        this.aws = aws;
         this.options = options;
         this.registrations = registrations;
     }
@@ -44,8 +44,7 @@ public final class Clients implements AutoCloseable {
 
     public synchronized ScriptRegistrations registrations() {
         if (registrations == null) {
-            registrations =
-                    new ScriptRegistrations(aws(), Hosts.of(aws()), ScriptClock.system(), options.stateFolder());
+            registrations = new ScriptRegistrations(aws(), ScriptClock.system(), options::stateFolder);
         }
         return registrations;
     }

@@ -11,6 +11,7 @@ import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.RollcallException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -129,13 +130,18 @@ public final class ScriptOptions extends OptionGroup {
                 .orElse("etcd");
     }
 
-    /** Returns the folder in which scripts record the members that they take out. */
-    public Path stateFolder() {
-        return absolute("XDG_STATE_HOME")
-                .orElseGet(() -> absolute("HOME")
-                        .orElseGet(() -> Path.of(System.getProperty("user.home")))
-                        .resolve(".local/state"))
-                .resolve("rollcall/out");
+    /** Returns the folder in which earlier releases recorded the members that they took out. */
+    public Optional<Path> stateFolder() {
+        try {
+            return Optional.of(absolute("XDG_STATE_HOME")
+                    .orElseGet(() -> absolute("HOME")
+                            .orElseGet(() -> Path.of(System.getProperty("user.home")))
+                            .resolve(".local/state"))
+                    .resolve("rollcall/out"));
+        } catch (InvalidPathException _) {
+            // In cron's locale, Java cannot use a home folder whose name is not ASCII.
+            return Optional.empty();
+        }
     }
 
     private Optional<Path> absolute(String variable) {

@@ -1,7 +1,7 @@
 package io.github.rollcall.script.internal.fleet;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.script.internal.traffic.BalancerName;
+import io.github.rollcall.script.internal.balancer.BalancerName;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;

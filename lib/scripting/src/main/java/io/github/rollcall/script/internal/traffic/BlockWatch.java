@@ -2,7 +2,9 @@ package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.TrafficState;
+import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Retry;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +21,7 @@ final class BlockWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private final List<ChangedMember> members;
-    private final Set<String> registeredAgain = ConcurrentHashMap.newKeySet();
+    private final Set<Placement> registeredAgain = ConcurrentHashMap.newKeySet();
     private volatile boolean isOver;
 
     BlockWatch(List<ChangedMember> members) {
@@ -30,8 +32,7 @@ final class BlockWatch {
     void during(Timeline time, Runnable block) {
         time.repeat("members that are out", INTERVAL, () -> {
             members.stream()
-                    .filter(one -> !isOver
-                            && !registeredAgain.contains(one.deregistration().key()))
+                    .filter(one -> !isOver && !registeredAgain.contains(one.placement()))
                     .forEach(this::read);
             return !isOver;
         });
@@ -58,10 +59,38 @@ final class BlockWatch {
     }
 
     /** Warns if the state is the first that shows the member as registered, and returns that state. */
-    TrafficState noting(ChangedMember one, TrafficState state) {
-        if (state.isRegistered() && registeredAgain.add(one.deregistration().key())) {
+    private TrafficState noting(ChangedMember one, TrafficState state) {
+        if (state.isRegistered() && registeredAgain.add(one.placement())) {
             one.log().warn("was registered again during the block, and may receive traffic", "member", one.member());
         }
         return state;
+    }
+
+    /**
+     * Deregisters a member again after its block has failed, and returns its state in words. The request is also sent if the member
+     * seems to be out, because a read can be older than a registration by the block.
+     */
+    String keepOut(Placement placement, Retry retry) {
+        StringBuilder outcome = new StringBuilder();
+        Retry attempts = Thread.currentThread().isInterrupted() ? retry.atMost(1) : retry;
+        Call.despiteInterrupt(() -> outcome.append(members.stream()
+                .filter(one -> one.placement().equals(placement))
+                .findFirst()
+                .map(one -> deregisterAgain(one, attempts))
+                .orElse("stays out")));
+        return outcome.toString();
+    }
+
+    private String deregisterAgain(ChangedMember one, Retry retry) {
+        TrafficState state = read(one);
+        try {
+            (state.isRegistered() ? retry : retry.atMost(1))
+                    .run(() -> one.place().balancer().deregister(List.of(one.member())));
+            return state == TrafficState.DRAINED ? "stays out" : "was deregistered again, and stays out";
+        } catch (RollcallException e) {
+            return state == TrafficState.DRAINED
+                    ? "stays out"
+                    : "may be in service, because it could not be deregistered again (" + e.getMessage() + ")";
+        }
     }
 }

@@ -6,48 +6,48 @@ import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.MemberListing;
 import io.github.rollcall.loadbalancer.internal.PollLoop;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Run;
+import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
+import io.github.rollcall.loadbalancer.internal.cordon.Placement;
+import io.github.rollcall.loadbalancer.internal.cordon.RegionCordons;
+import io.github.rollcall.script.internal.balancer.Place;
+import io.github.rollcall.script.internal.balancer.ScriptClock;
+import io.github.rollcall.script.internal.cordon.PutBackAdvice;
 import io.github.rollcall.script.internal.traffic.LastMemberRule.Verdict;
+import io.github.rollcall.script.internal.traffic.Terms.LastMember;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.Retry;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads every load balancer of one call just before the deregistration. It applies {@link LastMemberRule}, and updates the members
- * to their present state. Not thread-safe.
+ * Reads every load balancer of one call just before the deregistration. It applies {@link LastMemberRule}, and updates the members to
+ * their present state. Not thread-safe.
  */
 @NullMarked
 final class LastMemberGuard {
-    /** Scripts hold this claim from their check to their record, so that two of them cannot rely on each other. */
-    private static final String CHECKING = "checking";
+    /** Another member of the load balancer that a cordon keeps out, or whose return is not confirmed yet. */
+    private record Away(Member member, Cordon cordon, Run run, String remedy) {}
 
     /**
      * One load balancer at one moment.
      *
      * @param hadTraffic true if a target got traffic before its deregistration, so that a zonal shift counts
      */
-    private record View(
-            List<ChangedMember> targets, MemberListing listing, List<Deregistration> away, boolean hadTraffic) {
-        View(List<ChangedMember> targets, MemberListing listing, List<Deregistration> away) {
-            this(targets, listing, away, LastMemberRule.getsTraffic(listing, members(targets)));
-        }
-
-        private static Set<Member> members(List<ChangedMember> targets) {
-            return targets.stream().map(ChangedMember::member).collect(Collectors.toSet());
-        }
-
+    private record View(List<ChangedMember> targets, MemberListing listing, List<Away> away, boolean hadTraffic) {
         Place place() {
-            return targets.get(0).place();
+            return targets.getFirst().place();
         }
 
         Set<Member> leaving() {
@@ -67,24 +67,21 @@ final class LastMemberGuard {
                     listing.members(),
                     shifted(),
                     leaving(),
-                    away.stream().map(Deregistration::member).collect(Collectors.toSet()));
+                    away.stream().map(Away::member).collect(Collectors.toSet()));
         }
 
         boolean isEmptied() {
             return verdict() != Verdict.COVERED && verdict() != Verdict.NOT_SERVING;
         }
 
-        RollcallException refusal(String remedy) {
-            return new RollcallException(
-                    ExitCode.TEMPORARY,
-                    place().name() + ": " + names() + " is the last healthy member, so it was not taken out" + others()
-                            + "; " + remedy);
+        Stream<Member> partners() {
+            return listing.members().stream()
+                    .filter(one -> one.state() == State.IN_SERVICE && !leaving().contains(one.member()))
+                    .map(MemberHealth::member);
         }
 
-        RollcallException uncovered(String when) {
-            return new RollcallException(
-                    ExitCode.TEMPORARY,
-                    place().name() + ": no other member is healthy " + when + " the drain of " + names() + others());
+        RollcallException failure(String problem) {
+            return new RollcallException(ExitCode.TEMPORARY, place().name() + ": " + problem + others());
         }
 
         String names() {
@@ -93,218 +90,236 @@ final class LastMemberGuard {
 
         /** Describes the other members, each with a leading semicolon. */
         String others() {
-            StringBuilder text = new StringBuilder();
-            listing.members().stream()
+            Stream<String> listed = listing.members().stream()
                     .filter(one -> !leaving().contains(one.member()))
-                    .limit(5)
-                    .forEach(one -> text.append(
-                            "; " + one.member() + " is " + one.state().words()
-                                    + (listing.shifted().contains(one.member())
-                                            ? ", but a zonal shift keeps traffic from it"
-                                            : "")));
-            away.stream()
-                    .filter(one -> !leaving().contains(one.member()))
-                    .forEach(one -> text.append("; a script took " + one.member() + " out; " + one.remedy()));
-            return text.toString();
+                    .map(one -> "; " + one.member() + " is " + one.state().words()
+                            + (listing.shifted().contains(one.member())
+                                    ? ", but a zonal shift keeps traffic from it"
+                                    : ""));
+            Stream<String> cordoned = away.stream()
+                    .map(one -> "; " + one.member() + " is " + one.cordon().describe()
+                            + (one.run() == Run.ABANDONED ? "; " + one.remedy() : ""));
+            return Stream.concat(listed.limit(5), cordoned.limit(5)).collect(Collectors.joining());
         }
     }
 
-    private final ScriptClock clock;
-    private final DeregistrationRecords records;
-    private final List<List<ChangedMember>> byPlace;
+    private final Call call;
+    private final LastMember policy;
+    private final String ownCordon;
     private final List<View> covered = new ArrayList<>();
+    private final Set<Placement> otherPorts = new HashSet<>();
 
-    LastMemberGuard(ScriptClock clock, DeregistrationRecords records, List<ChangedMember> targets) {
-        this.clock = clock;
-        this.records = records;
-        byPlace = List.copyOf(targets.stream()
-                .collect(Collectors.groupingBy(one -> one.place().key(), LinkedHashMap::new, Collectors.toList()))
-                .values());
+    LastMemberGuard(Call call, LastMember policy, String ownCordon) {
+        this.call = call;
+        this.policy = policy;
+        this.ownCordon = ownCordon;
     }
 
     /**
-     * Refuses a {@code takeOut} that would empty a load balancer from which an interrupted roll of this script has left another member
-     * out. It reads a load balancer only if such a record exists.
+     * Waits while another member is about to serve, and refuses to take out the last healthy one. Otherwise it has the cordon written,
+     * and returns the updated members.
+     *
+     * <p>No member leaves before its cordon is visible, so that a run that follows a killed one finds the record. Two scripts that check at
+     * the same moment would rely on each other. Each therefore checks again then, and starts over if the other's cordon has appeared.
+     *
+     * @param cordon writes the cordon, and returns true if colleagues can see it
+     * @param withdraw deletes what was written
      */
-    void checkInterruptedRoll(Retry retry) {
-        List<Deregistration> interrupted = records.ofInterruptedRoll();
-        for (List<ChangedMember> targets : byPlace) {
-            Place place = targets.get(0).place();
-            List<Deregistration> others = interrupted.stream()
-                    .filter(record -> record.place().equals(place.key()))
-                    .filter(record ->
-                            targets.stream().noneMatch(one -> one.member().equals(record.member())))
-                    .toList();
-            boolean isRetirement =
-                    targets.stream().map(ChangedMember::deregistration).allMatch(records.rolls()::hasHadItsTurn);
-            if (!others.isEmpty() && !isRetirement) {
-                MemberListing listing = retry.get(() -> MemberListing.read(place.balancer()));
-                List<Deregistration> out = others.stream()
-                        .filter(record -> records.mayStillBeOut(record, listing.members()))
-                        .toList();
-                refuseIfEmptied(new View(targets, listing, out));
+    List<ChangedMember> admit(List<ChangedMember> targets, Predicate<List<ChangedMember>> cordon, Runnable withdraw) {
+        List<View> views = call.retry().get(() -> {
+            List<View> first = views(targets);
+            if (refusals(first).findAny().isPresent()) {
+                return first;
             }
-        }
-    }
-
-    private void refuseIfEmptied(View view) {
-        if (!view.away.isEmpty() && view.isEmptied()) {
-            String files = view.away.stream()
-                    .map(record -> records.file(record).toString())
-                    .collect(Collectors.joining(" and "));
-            throw view.refusal("the interrupted run is recorded in " + files
-                    + "; see docs/library-reference.md#an-interrupted-loop");
-        }
-    }
-
-    /** Only warns, for {@code takeOut}, whose purpose can be to empty a load balancer. Returns the updated members. */
-    List<ChangedMember> warn() {
-        List<ChangedMember> updated = new ArrayList<>();
-        for (List<ChangedMember> targets : byPlace) {
+            requireConfirmedPartners(first);
             try {
-                View view = view(targets);
-                warnIfLast(view);
-                updated.addAll(view.targets);
+                if (cordon.test(targets(first))) {
+                    call.clock.waitFor("the cordon to become visible");
+                    call.clock.pauseOrFail(TrafficRule.VISIBLE_WITHIN);
+                    List<View> second = views(targets(first));
+                    if (refusals(second).findAny().isPresent()) {
+                        withdraw.run();
+                        return second;
+                    }
+                    requireConfirmedPartners(second);
+                    var _ = cordon.test(targets(second));
+                    return second;
+                }
+                return first;
             } catch (RollcallException e) {
-                targets.get(0).log().warn("cannot tell whether a healthy member remains: " + e.getMessage());
-                updated.addAll(targets);
-            }
-        }
-        return updated;
-    }
-
-    /**
-     * Waits while another member is about to serve, and refuses to take out the last healthy one or one that cannot return.
-     * Otherwise it passes the updated members to the action, and returns them.
-     */
-    List<ChangedMember> admit(Retry retry, Consumer<List<ChangedMember>> action) {
-        List<View> views = retry.get(() -> {
-            try (MemberLocks claims = new MemberLocks(records.folder())) {
-                if (!claims.take(CHECKING)) {
-                    throw new RollcallException(ExitCode.TEMPORARY, "another script is about to take a member out");
-                }
-                List<View> current = byPlace.stream().map(this::view).toList();
-                targets(current).forEach(ChangedMember::checkThatItCanReturn);
-                if (refused(current).isEmpty()) {
-                    accept(current);
-                    action.accept(targets(current));
-                }
-                return current;
+                withdraw.run();
+                throw e;
             }
         });
-        refused(views).ifPresent(view -> {
-            throw view.refusal("see docs/library-reference.md#what-can-go-wrong");
+        refusals(views).findFirst().ifPresent(refusal -> {
+            throw refusal;
         });
+        views.forEach(this::accept);
         return targets(views);
     }
 
-    private static Optional<View> refused(List<View> views) {
-        return views.stream().filter(view -> view.verdict() == Verdict.LAST).findFirst();
+    /** Returns why {@link #admit} would refuse the members now. It only reads. */
+    List<RollcallException> refusalsOf(List<ChangedMember> targets) {
+        return refusals(call.retry().get(() -> views(targets))).toList();
     }
 
-    private static List<ChangedMember> targets(List<View> views) {
-        return views.stream().flatMap(view -> view.targets.stream()).toList();
-    }
-
-    private void accept(List<View> views) {
-        for (View view : views) {
-            if (view.verdict() == Verdict.NOT_YET) {
-                throw new RollcallException(
+    private Stream<RollcallException> refusals(List<View> views) {
+        return views.stream()
+                .filter(view -> mustKeep(view)
+                        && (view.verdict() == Verdict.LAST
+                                || (policy == LastMember.WARN && isLeftOutBy(view, Run.ABANDONED))))
+                .map(view -> RollcallException.withRemedy(
                         ExitCode.TEMPORARY,
-                        view.place().name() + ": no other member than " + view.names() + " is confirmed in service yet"
-                                + view.others());
-            }
-        }
+                        view.failure(view.names() + " is the last healthy member, so it was not taken out")
+                                .problem(),
+                        "see docs/rollcall.md#the-last-healthy-member",
+                        null));
+    }
+
+    private boolean mustKeep(View view) {
+        return view.isEmptied()
+                && switch (policy) {
+                    case KEEP -> true;
+                    case WARN -> isLeftOutBy(view, Run.RUNNING) || isLeftOutBy(view, Run.ABANDONED);
+                    case ACCEPT -> false;
+                };
+    }
+
+    private static boolean isLeftOutBy(View view, Run run) {
+        return view.away().stream()
+                .filter(one -> one.run() == run)
+                .flatMap(one -> one.cordon().recorded(view.place().placement(one.member())).stream())
+                .anyMatch(Cordon.Removed::wasHealthy);
+    }
+
+    private void requireConfirmedPartners(List<View> views) {
         for (View view : views) {
-            warnOfOtherPorts(view);
-            if (view.verdict() == Verdict.COVERED
-                    && view.targets.stream()
-                            .anyMatch(one -> one.isOurs()
-                                    && !one.isRecorded()
-                                    && one.deregistration().wasHealthy())) {
-                covered.add(view);
+            if (mustKeep(view)) {
+                call.clock.waitFor("another member of " + view.place().name());
+                throw view.failure("no other member than " + view.names() + " is confirmed in service yet");
             }
         }
     }
 
-    /** Returns a loop for the drain that fails if the other members leave too, for example because of a script on another host. */
+    private void accept(View view) {
+        Log log = Log.of(view.place().name());
+        Set<String> ids = view.leaving().stream().map(Member::id).collect(Collectors.toSet());
+        view.partners().filter(member -> ids.contains(member.id())).forEach(member -> {
+            otherPorts.add(view.place().placement(member));
+            if (policy == LastMember.KEEP) {
+                log.warn("another port of the instance keeps serving during the block", "member", member);
+            }
+        });
+        if (view.isEmptied()) {
+            log.warn("no healthy member remains while this one is out" + view.others(), "member", view.names());
+        }
+        if (policy == LastMember.KEEP
+                && view.verdict() == Verdict.COVERED
+                && view.targets().stream().anyMatch(one -> one.state() == State.IN_SERVICE)) {
+            covered.add(view);
+        }
+    }
+
+    /** Returns the ports on which the hosts keep serving. */
+    Set<Placement> otherPorts() {
+        return otherPorts;
+    }
+
+    /** Returns a loop for the drain that fails if the other members leave too, for example because of a scale-in. */
     PollLoop watchingPartners() {
         List<PartnerWatch.Check> checks = covered.stream()
                 .<PartnerWatch.Check>map(before -> () -> checkPartners(before))
                 .toList();
-        return new ScriptClock(clock.time(), new PartnerWatch(clock, checks)::pause).polls();
+        return new ScriptClock(call.clock.time(), new PartnerWatch(call.clock, checks)::pause).polls();
     }
 
     private static Optional<RollcallException> checkPartners(View before) {
         View now = before.readAgain();
         // A member whose zone was already shifted has never been a partner.
-        List<MemberHealth> reachable = now.listing.members().stream()
+        List<MemberHealth> reachable = now.listing().members().stream()
                 .filter(one -> !before.shifted().contains(one.member())
                         || !now.shifted().contains(one.member()))
                 .toList();
-        return LastMemberRule.havePartnersLeft(before.listing.members(), reachable, now.leaving())
-                ? Optional.of(now.uncovered("during"))
+        return LastMemberRule.havePartnersLeft(before.listing().members(), reachable, now.leaving())
+                ? Optional.of(now.failure("no other member is healthy during the drain of " + now.names()))
                 : Optional.empty();
     }
 
     /** Fails if the other members have stopped serving during the drain, for any reason. */
-    void confirm(Retry retry) {
+    void confirm() {
         for (View before : covered) {
-            View view = retry.get(before::readAgain);
+            View view = call.retry().get(before::readAgain);
             if (view.verdict() != Verdict.COVERED) {
-                throw view.uncovered("after");
+                throw view.failure("no other member is healthy after the drain of " + view.names());
             }
         }
     }
 
-    /** A response that contradicts the script's list may lag behind that list, so the load balancer is then read again later. */
-    private View view(List<ChangedMember> targets) {
-        View view = read(targets);
-        if (ours(view.targets).equals(ours(targets))) {
-            return view;
+    /** A response that contradicts the script's list may lag behind that list, so the load balancers are then read again later. */
+    private List<View> views(List<ChangedMember> targets) {
+        List<View> views = read(targets);
+        if (ours(targets(views)).equals(ours(targets))) {
+            return views;
         }
-        if (!clock.pause().test(TrafficRule.VISIBLE_WITHIN)) {
-            throw new RollcallException(ExitCode.TEMPORARY, "interrupted");
-        }
+        call.clock.pauseOrFail(TrafficRule.VISIBLE_WITHIN);
         return read(targets);
     }
 
-    private static List<Member> ours(List<ChangedMember> targets) {
+    private List<View> read(List<ChangedMember> targets) {
+        RegionCordons cordons = targets.isEmpty() ? RegionCordons.NONE : call.store.region();
         return targets.stream()
-                .filter(ChangedMember::isOurs)
-                .map(ChangedMember::member)
+                .collect(Collectors.groupingBy(one -> one.place().key(), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(ofPlace -> read(ofPlace, cordons))
                 .toList();
     }
 
-    private View read(List<ChangedMember> targets) {
-        Place place = targets.get(0).place();
+    private View read(List<ChangedMember> targets, RegionCordons cordons) {
+        Place place = targets.getFirst().place();
         MemberListing listing = MemberListing.read(place.balancer());
-        Map<Member, State> states = new HashMap<>();
-        listing.members()
-                .forEach(one ->
-                        states.put(place.member(one.member().id(), one.member().port()), one.state()));
+        Map<Member, State> states = new LinkedHashMap<>();
+        listing.members().forEach(one -> states.put(one.member(), one.state()));
+        List<Away> away = new ArrayList<>();
+        for (InstanceCordons host : cordons.instances()) {
+            for (Cordon cordon : host.cordons()) {
+                Run run = call.store.run(cordon);
+                boolean mayBeBack = cordon.state() == Cordon.State.RETURNING && run != Run.RUNNING;
+                if (!cordon.id().equals(ownCordon)) {
+                    Stream<Placement> listed = states.keySet().stream()
+                            .filter(member -> host.owns(member.id(), place.vpc()))
+                            .map(place::placement);
+                    Stream.concat(listed, cordon.members().stream().map(Cordon.Removed::placement))
+                            .distinct()
+                            .filter(one -> one.balancer().equals(place.key()) && cordon.concerns(one))
+                            .filter(one -> !members(targets).contains(one.member()))
+                            .filter(one -> !mayBeBack || states.get(one.member()) != State.IN_SERVICE)
+                            .forEach(one ->
+                                    away.add(new Away(one.member(), cordon, run, PutBackAdvice.putBack(host, one))));
+                }
+            }
+        }
         return new View(
                 targets.stream()
                         .map(one -> one.seenAs(states.getOrDefault(one.member(), State.ABSENT)))
                         .toList(),
                 listing,
-                records.in(place, listing.members()));
+                away,
+                LastMemberRule.getsTraffic(listing, members(targets)));
     }
 
-    private static void warnIfLast(View view) {
-        if (view.isEmptied()) {
-            Log.of(view.place().name())
-                    .warn("no healthy member remains while this one is out" + view.others(), "member", view.names());
-        }
+    private static List<ChangedMember> targets(List<View> views) {
+        return views.stream().flatMap(view -> view.targets().stream()).toList();
     }
 
-    private static void warnOfOtherPorts(View view) {
-        Set<String> ids = view.leaving().stream().map(Member::id).collect(Collectors.toSet());
-        view.listing.members().stream()
-                .filter(one -> one.state() == State.IN_SERVICE)
-                .map(MemberHealth::member)
-                .filter(member -> ids.contains(member.id()) && !view.leaving().contains(member))
-                .forEach(member -> Log.of(view.place().name())
-                        .warn("another port of the instance keeps serving during the block", "member", member));
+    private static Set<Member> members(List<ChangedMember> targets) {
+        return targets.stream().map(ChangedMember::member).collect(Collectors.toSet());
+    }
+
+    private static Set<Placement> ours(List<ChangedMember> targets) {
+        return targets.stream()
+                .filter(ChangedMember::isOurs)
+                .map(ChangedMember::placement)
+                .collect(Collectors.toSet());
     }
 }

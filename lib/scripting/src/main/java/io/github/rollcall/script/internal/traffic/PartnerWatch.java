@@ -2,6 +2,7 @@ package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.aws.internal.Polling;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
+import io.github.rollcall.script.internal.balancer.ScriptClock;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;

@@ -2,14 +2,29 @@ package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
-import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Kind;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Scope;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Task;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Was;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonTags;
+import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
+import io.github.rollcall.loadbalancer.internal.cordon.RegionCordons;
 import io.github.rollcall.script.Registration;
-import io.github.rollcall.script.internal.traffic.AccountRule.Verdict;
-import io.github.rollcall.script.internal.traffic.Balancers.Row;
-import io.github.rollcall.script.internal.traffic.Deregistration.Owner;
-import io.github.rollcall.script.internal.traffic.MemberLookup.Call;
+import io.github.rollcall.script.internal.balancer.BalancerName;
+import io.github.rollcall.script.internal.balancer.Balancers;
+import io.github.rollcall.script.internal.balancer.Balancers.Row;
+import io.github.rollcall.script.internal.balancer.HealthWait;
+import io.github.rollcall.script.internal.balancer.Place;
+import io.github.rollcall.script.internal.balancer.ScriptClock;
+import io.github.rollcall.script.internal.balancer.ServerPorts;
+import io.github.rollcall.script.internal.cordon.CordonStore;
+import io.github.rollcall.script.internal.cordon.PutBackAdvice;
+import io.github.rollcall.script.internal.cordon.RecordFiles;
+import io.github.rollcall.script.internal.cordon.ScriptLife;
+import io.github.rollcall.script.internal.traffic.MemberLists.Entry;
+import io.github.rollcall.script.internal.traffic.Terms.LastMember;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.Log;
@@ -19,160 +34,172 @@ import io.github.rollcall.tool.internal.Retry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/**
- * What the entry point does with load balancers. It combines what AWS lists with what earlier runs have left out, and gives
- * the members of each change to a {@link RegistrationChange}. The methods are described in {@code Rollcall}. Thread-safe.
- */
+/** What the entry point and the command {@code rollcall} do with load balancers. {@code Rollcall} describes the methods. Thread-safe. */
 @NullMarked
 public final class ScriptRegistrations {
     private static final Log LOG = Log.of("rollcall");
+    private static final InheritableThreadLocal<@Nullable Task> JOB = new InheritableThreadLocal<>();
 
     private final Balancers balancers;
     private final ScriptClock clock;
-    private final Path state;
-    private final ScriptLife life = ScriptLife.current();
-    private final DeregistrationRecords records;
-    private final MemberLookup lookup;
-    private final OmittedMembers omitted;
+    private final CordonStore store;
+    private final MemberLists lists;
+    private final LeftOutWarnings warnings;
+    private final Optional<ScriptLife> life = ScriptLife.current();
+    private final Supplier<Optional<Path>> recordFiles;
+    private final AtomicBoolean areFilesConverted = new AtomicBoolean();
+
+    /** Is present if the last listing lacks the cordoned members. A loop over it would skip them, so nothing may be taken out. */
+    private volatile Optional<RollcallException> unreadCordons = Optional.empty();
 
     /**
      * Creates the state of one run of a script, without making a request.
      *
-     * @param state the folder in which the records are recorded, with one subfolder per region
+     * @param recordFiles returns the folder of the files that become cordons, with one subfolder per region
      */
-    public ScriptRegistrations(AwsClients aws, Hosts hosts, ScriptClock clock, Path state) {
-        this.balancers = new Balancers(aws, hosts);
+    public ScriptRegistrations(AwsClients aws, ScriptClock clock, Supplier<Optional<Path>> recordFiles) {
         this.clock = clock;
-        this.state = state;
-        this.records = new DeregistrationRecords(() -> state.resolve(aws.region()), balancers, clock.time(), life);
-        this.lookup = new MemberLookup(balancers, records);
-        this.omitted = new OmittedMembers(records, this::isStillOut);
+        this.recordFiles = recordFiles;
+        balancers = new Balancers(aws);
+        store = new CordonStore(aws, clock.time());
+        lists = new MemberLists(store);
+        warnings = new LeftOutWarnings(balancers, store, lists);
     }
 
-    /** Returns the names of the region's load balancers and target groups. */
+    /** Returns the store, after converting the files of earlier releases. */
+    public CordonStore store() {
+        if (!areFilesConverted.getAndSet(true)) {
+            try {
+                recordFiles
+                        .get()
+                        .filter(Files::isDirectory)
+                        .ifPresent(folder ->
+                                new RecordFiles(folder.resolve(balancers.aws().region()), balancers, store).convert());
+            } catch (RollcallException noRegion) {
+                LOG.debug("cannot look for members that a script left out: " + noRegion.getMessage());
+            }
+        }
+        return store;
+    }
+
+    private Call call(Duration timeout) {
+        return new Call(balancers, store(), clock, timeout);
+    }
+
+    /** Only throttling and timeouts are retried, because nothing is out of service yet. */
+    public Retry whileThrottled() {
+        return clock.retry().when(e -> e.exit() == ExitCode.TEMPORARY).within(Call.WHILE_THROTTLED);
+    }
+
     public List<String> balancers() {
         return balancers.names(whileThrottled());
     }
 
-    /** Returns the members that an earlier run left out, followed by the other members. */
-    public List<Registration> members(String name) {
-        return list(name).all();
+    /** Returns the members of a load balancer with their standing. It fails if the cordons cannot be read. */
+    public List<Entry> entries(String name) {
+        return list(name, store()::region);
     }
 
-    /** Waits until a number of members are healthy. */
-    public void awaitHealthy(String name, int count, Duration timeout) {
-        new HealthWait(name, count, () -> balancers.named(name))
-                .run(clock, timeout, (place, rows) -> list(place, rows).all());
+    /** Returns the instances of an Auto Scaling group with their standing. */
+    public List<Entry> entriesOfGroup(String name, List<String> instances) {
+        return lists.of(name, instances, store().region());
     }
 
-    /** Returns only the members that an earlier run left out. */
-    public List<Registration> leftOut(String name) {
-        return list(name).leftOut;
-    }
-
-    /** Warns about left-out members that a result of {@code instances} lacks. It makes requests only if it finds such a record. */
-    public void warnOfOmitted(String name, List<String> instances) {
-        if (mayHaveRecords()) {
-            omitted.afterListing(name, instances);
-        }
-    }
-
-    private record Listing(List<Registration> leftOut, List<Registration> others) {
-        List<Registration> all() {
-            return Stream.concat(leftOut.stream(), others.stream()).toList();
-        }
-    }
-
-    private Listing list(String name) {
+    private List<Entry> list(String name, Supplier<RegionCordons> cordons) {
         try {
             Place place = balancers.named(name);
-            return list(place, Balancers.rows(place));
+            return list(place, Balancers.rows(place), cordons);
         } catch (RollcallException e) {
             throw Balancers.naming(name, e);
         }
     }
 
-    private Listing list(Place place, List<Row> rows) {
-        Map<String, Registration> listed = new LinkedHashMap<>();
-        rows.forEach(row -> listed.put(row.key(), registration(row)));
-        List<Registration> leftOut = new ArrayList<>();
-        for (Deregistration record :
-                unfinishedIn(place, rows.stream().map(Row::health).toList())) {
-            if (record.isHeld()) {
-                listed.putIfAbsent(record.key(), record.asRegistration());
-                continue;
+    private List<Entry> list(Place place, List<Row> rows, Supplier<RegionCordons> cordons) {
+        RegionCordons read = cordons.get();
+        boolean isHere = read.instances().isEmpty()
+                || !BalancerName.isOutside(place.name(), balancers.aws().region());
+        return lists.of(place, rows, isHere ? read : RegionCordons.NONE);
+    }
+
+    /** A script that only reads keeps working in a subnet or with a role that has no access to EC2. */
+    private RegionCordons cordonsIfReadable() {
+        try {
+            RegionCordons cordons = store().region();
+            unreadCordons = Optional.empty();
+            return cordons;
+        } catch (RollcallException e) {
+            if (unreadCordons.isEmpty()) {
+                Log.of("ec2").warn("cannot read the cordons, so cordoned members are not listed: " + e.getMessage());
             }
-            Registration current = listed.remove(record.key());
-            leftOut.add(current == null ? record.asRegistration() : current);
+            unreadCordons = Optional.of(e);
+            return RegionCordons.NONE;
         }
-        // An instance that is back here can still be out of another load balancer.
-        Set<String> unfinished = owners(records.unfinished(), rows);
-        Set<String> interrupted = owners(records.ofInterruptedRoll(), rows);
-        return new Listing(
-                List.copyOf(leftOut),
-                listed.values().stream()
-                        .sorted(first(unfinished).thenComparing(first(interrupted)))
-                        .toList());
     }
 
-    /** Returns the listed owners of records. Unlike an instance ID, an address can also exist in another account. */
-    private Set<String> owners(List<Deregistration> found, List<Row> rows) {
-        Set<String> listed =
-                rows.stream().map(row -> row.health().member().id()).collect(Collectors.toSet());
-        return found.stream()
-                .filter(record -> listed.contains(record.owner().id()))
-                .filter(record -> record.owner().id().startsWith("i-") || records.mayResume(record))
-                .map(record -> record.owner().id())
-                .collect(Collectors.toSet());
+    public List<Registration> members(String name) {
+        return list(name, this::cordonsIfReadable).stream().map(Entry::member).toList();
     }
 
-    private static Comparator<Registration> first(Set<String> ids) {
-        return Comparator.comparing(member -> !ids.contains(member.id()));
-    }
-
-    /** If the end of a run cannot be observed, its {@code takeOut} may have been final. Such members only cause a warning. */
-    private List<Deregistration> unfinishedIn(Place place, List<MemberHealth> listed) {
-        List<Deregistration> takenOut = records.takenOutByThisScript(place, listed).stream()
-                .filter(record -> place.selects(record.member()))
-                .toList();
-        takenOut.forEach(record -> Log.of(record.balancer())
-                .warn(
-                        "an earlier run of this script took it out and did not put it back; " + record.remedy(),
-                        "member",
-                        record.member()));
-        return Stream.concat(
-                        records.in(place, listed).stream()
-                                .filter(record -> place.selects(record.member())
-                                        && (record.isHeld() || records.isAbandoned(record))),
-                        life.isObserved() ? takenOut.stream() : Stream.empty())
+    public List<Registration> leftOut(String name) {
+        return entries(name).stream()
+                .filter(Entry::isLeftOut)
+                .map(Entry::member)
                 .toList();
     }
 
-    private static Registration registration(Row row) {
-        MemberHealth health = row.health();
-        return new Registration(
-                row.place().name(), health.member().id(), health.member().port(), health.state(), health.words());
+    public void awaitHealthy(String name, int count, Duration timeout) {
+        new HealthWait(name, count, () -> balancers.named(name))
+                .run(
+                        clock,
+                        timeout,
+                        (place, rows) -> list(place, rows, this::cordonsIfReadable).stream()
+                                .map(Entry::member)
+                                .toList());
     }
 
-    /** Only throttling and timeouts are retried, because nothing is out of service yet. */
-    private Retry whileThrottled() {
-        return clock.retry().when(e -> e.exit() == ExitCode.TEMPORARY).within(Traffic.WHILE_THROTTLED);
+    /** Warns about left-out members that a result of {@code instances} lacks. */
+    public void warnOfOmitted(String name, List<String> instances) {
+        var _ = store();
+        warnings.afterListing(name, instances);
+    }
+
+    /** Fails if an earlier run of a job has left this host out. */
+    public void checkLeftOutBy(String job, String self) {
+        var _ = store();
+        warnings.checkJob(job, self);
+    }
+
+    /** Runs the block of a job, so that its cordons record that job. */
+    public static void inJob(String job, Runnable block) {
+        Task outer = JOB.get();
+        JOB.set(new Task.Job(job));
+        try {
+            block.run();
+        } finally {
+            JOB.set(outer);
+        }
+    }
+
+    private static Task task() {
+        return Objects.requireNonNullElseGet(JOB.get(), Task.Other::new);
     }
 
     /**
@@ -181,11 +208,32 @@ public final class ScriptRegistrations {
      * @param vpc the VPC of an address, or an empty string
      */
     public List<Registration> registrations(String instance, String vpc) {
-        SearchResult found = search(owner(instance, vpc), whileThrottled());
-        found.leftOut()
-                .forEach(record -> Log.of(record.balancer())
-                        .info("a script took it out; " + record.remedy(), "member", record.member()));
-        return found;
+        List<Registration> found =
+                registrations(instance, Optional.of(vpc).filter(id -> !id.isEmpty()), whileThrottled());
+        return found.isEmpty() ? new NoRegistrations(instance, balancers.aws().region()) : found;
+    }
+
+    private List<Registration> registrations(String instance, Optional<String> vpc, Retry retry) {
+        String address = IpAddress.canonical(instance);
+        if (address == null) {
+            InstanceCordons host = retry.get(() -> store().hostOf(checkedId(instance), Optional.empty()));
+            return lists.of(host, balancers.search(host.instance(), retry));
+        }
+        Optional<String> where = vpc.or(() -> retry.get(() -> balancers.onlyVpc(address)));
+        InstanceCordons standIn = store().standIn(address, where);
+        List<Row> rows = balancers.search(standIn.instance(), retry);
+        return lists.of(cordonsIfReadable().owning(address, where).findFirst().orElse(standIn), rows).stream()
+                .filter(member -> member.id().equals(address))
+                .toList();
+    }
+
+    private static String checkedId(String instance) {
+        if (!instance.matches("i-[0-9a-zA-Z]{1,40}")) {
+            throw new RollcallException(
+                    ExitCode.USAGE,
+                    "the instance is " + Printable.quote(instance) + ": expected an instance ID or an IP address");
+        }
+        return instance;
     }
 
     /** Adds the other registrations of the members' host that have one of their ports, including those that a script left out. */
@@ -193,266 +241,233 @@ public final class ScriptRegistrations {
         if (members.stream().map(Registration::id).distinct().count() != 1) {
             throw new RollcallException(ExitCode.USAGE, "expected the members of one instance or address");
         }
-        Retry retry = new Traffic(clock, balancers.hosts(), timeout).retry();
-        Registration first = members.get(0);
-        SearchResult found = search(owner(first.id(), retry.get(() -> balancers.vpcOf(first))), retry);
+        Retry retry = call(timeout).retry();
+        Registration first = members.getFirst();
         ServerPorts serverPorts = new ServerPorts(balancers.aws());
-        Function<Registration, Set<Integer>> portsOf = one -> retry.get(() -> serverPorts.of(
-                BalancerName.normalize(one.balancer(), balancers.aws()::region), new Member(one.id(), one.port())));
+        Function<Registration, Set<Integer>> portsOf = one -> retry.get(() -> {
+            Place place = balancers.named(one.balancer());
+            return serverPorts.of(place.placement(place.member(one.id(), one.port())));
+        });
         Set<Integer> ports = members.stream().map(portsOf).flatMap(Set::stream).collect(Collectors.toSet());
-        Predicate<Registration> isSameServer = one -> !Collections.disjoint(portsOf.apply(one), ports);
-        return new SearchResult(
-                found.owner(),
-                found.time(),
-                Stream.concat(members.stream(), found.stream().filter(isSameServer))
-                        .toList(),
-                found.leftOut().stream()
-                        .filter(record -> !record.isHeld() && isSameServer.test(record.asRegistration()))
-                        .toList());
+        Optional<String> vpc =
+                retry.get(() -> balancers.named(first.balancer())).vpc();
+        Stream<Registration> others = registrations(first.id(), vpc, retry).stream()
+                .filter(one -> one.port() == null
+                        ? !Collections.disjoint(portsOf.apply(one), ports)
+                        : ports.contains(one.port()));
+        return Stream.concat(members.stream(), others).toList();
     }
 
-    private static Owner owner(String instance, String vpc) {
+    /** Returns the host of an instance ID or an address. An address stands for its instance. */
+    public InstanceCordons host(String instance, Duration timeout) {
+        Retry retry = call(timeout).retry();
         String address = IpAddress.canonical(instance);
-        if (address == null && !instance.matches("i-[0-9a-zA-Z]{1,40}")) {
+        if (address != null) {
+            return retry.get(() -> store.hostOf(address, balancers.onlyVpc(address)));
+        }
+        return retry.get(() -> store.instance(checkedId(instance)))
+                .filter(host -> !host.instance().state().isGone())
+                .orElseThrow(() -> new RollcallException(
+                        ExitCode.CONFIG,
+                        instance + " does not exist in this account and region ("
+                                + balancers.aws().region() + "), or is terminated"));
+    }
+
+    /** Looks up the load balancers and the hosts of a list. A lookup that fails is noted in the call, and its members are omitted. */
+    private Map<InstanceCordons, List<ChangedMember>> byHost(
+            List<Registration> members, Call call, BiFunction<Registration, Place, InstanceCordons> hostOf, Was least) {
+        Map<String, Place> places = call.named(members.stream().map(Registration::balancer));
+        Map<String, InstanceCordons> hosts = new HashMap<>();
+        Map<InstanceCordons, List<ChangedMember>> byHost = new LinkedHashMap<>();
+        for (Registration given : members) {
+            Place place = places.get(given.balancer());
+            if (place != null) {
+                InstanceCordons found = call.retry().get(() -> hostOf.apply(given, place));
+                InstanceCordons host = hosts.computeIfAbsent(found.id(), _ -> found);
+                // Only a result of Registration.of has no reason. The script wants it in service, wherever it is now.
+                boolean mustServe = given.isHealthy() && (given.reason().isEmpty() || least != Was.ABSENT);
+                byHost.computeIfAbsent(host, _ -> new ArrayList<>())
+                        .add(new ChangedMember(
+                                place,
+                                place.member(given.id(), given.port()),
+                                host,
+                                mustServe ? Was.HEALTHY : least,
+                                given.state()));
+            }
+        }
+        return byHost;
+    }
+
+    private InstanceCordons hostOf(Registration given, Place place) {
+        return store.hostOf(place.member(given.id(), given.port()).id(), place.vpc());
+    }
+
+    private MemberRemoval removal(List<Registration> members, Terms terms, Duration timeout) {
+        Call call = call(timeout);
+        return removal(call, terms, byHost(members, call, this::hostOf, Was.ABSENT));
+    }
+
+    private MemberRemoval removal(InstanceCordons host, Terms terms, Duration timeout) {
+        Call call = call(timeout);
+        if (!CordonStore.isInEc2(host)
+                && host.cordons().isEmpty()
+                && balancers.search(host.instance(), call.retry()).isEmpty()) {
             throw new RollcallException(
-                    ExitCode.USAGE,
-                    "the instance is " + Printable.quote(instance) + ": expected an instance ID or an IP address");
+                    ExitCode.CONFIG,
+                    new NoRegistrations(host.id(), balancers.aws().region()).problem()
+                            + ", and no instance has this address");
         }
-        return address == null ? new Owner(instance, "") : new Owner(address, vpc);
+        return removal(call, terms, Map.of(host, List.of()));
     }
 
-    /** An instance that is registered without a record has been in service since {@code takeOut}, which was then final. */
-    private SearchResult search(Owner owner, Retry retry) {
-        Instant start = clock.time().instant();
-        List<Row> rows = balancers.search(owner, retry);
-        List<Deregistration> recorded = records.of(owner, rows);
-        Set<String> keys = recorded.stream().map(Deregistration::key).collect(Collectors.toSet());
-        boolean hasServed = rows.stream().anyMatch(row -> row.health().mayBeRegistered() && !keys.contains(row.key()));
-        return new SearchResult(
-                owner,
-                start,
-                rows.stream().map(ScriptRegistrations::registration).toList(),
-                recorded.stream()
-                        .filter(record -> record.isTemporary() || !hasServed)
-                        .toList());
-    }
-
-    /** Deregisters the members and waits for their drain. */
-    public void takeOut(List<Registration> members, Duration timeout) {
-        takeOut(members, timeout, RegistrationChange::takeOut);
-    }
-
-    /** Deregisters the members under the rules of {@code whileOut}, without expecting them back. */
-    public void takeOutUnlessLast(List<Registration> members, Duration timeout) {
-        takeOut(members, timeout, RegistrationChange::hold);
-    }
-
-    private void takeOut(
-            List<Registration> members, Duration timeout, BiConsumer<RegistrationChange, List<ChangedMember>> work) {
-        Traffic traffic = new Traffic(clock, balancers.hosts(), timeout);
-        List<Deregistration> leftOut = members instanceof SearchResult found ? found.leftOut() : List.of();
-        if (members.isEmpty() && leftOut.isEmpty()) {
-            sayNothingWasDone(members, "nothing was taken out");
-        }
-        List<ChangedMember> targets = lookup.targets(members, leftOut, Call.TAKE_OUT, traffic);
-        if (members instanceof SearchResult found) {
-            Set<String> kept = Stream.concat(leftOut.stream(), targets.stream().map(ChangedMember::deregistration))
-                    .map(Deregistration::key)
-                    .collect(Collectors.toSet());
-            // The other records are from before the instance last served, and must not be put back with the new ones.
-            records.recordedFor(found.owner()).stream()
-                    .filter(old -> !old.isTemporary() && !kept.contains(old.key()) && records.isAbandoned(old))
-                    .filter(old -> records.accountOf(old) == Verdict.OURS)
-                    .forEach(records::forget);
-        }
-        work.accept(new RegistrationChange(clock, records, traffic), targets);
+    private MemberRemoval removal(Call call, Terms terms, Map<InstanceCordons, List<ChangedMember>> members) {
+        unreadCordons.ifPresent(e -> {
+            throw new RollcallException(
+                    e.exit(),
+                    "nothing was taken out, because the cordons could not be read when the members were listed: "
+                            + e.getMessage(),
+                    e);
+        });
+        return new MemberRemoval(call, terms, members);
     }
 
     /** An empty list is normal, as that of the unhealthy members on a healthy day. An empty search may be a mistyped ID. */
-    private void sayNothingWasDone(List<Registration> members, String outcome) {
-        if (members instanceof SearchResult found) {
-            LOG.warn(nowhere(found.owner()).getMessage() + ", so " + outcome);
-        } else {
+    private static boolean isNothingToDo(List<Registration> members, String outcome) {
+        if (members instanceof NoRegistrations none) {
+            LOG.warn(none.problem() + ", so " + outcome);
+        } else if (members.isEmpty()) {
             LOG.info("the list of registrations is empty, so " + outcome);
         }
+        return members.isEmpty();
     }
 
-    /** Registers the members and waits for their return. */
+    public void takeOut(List<Registration> members, Duration timeout) {
+        takeOut(members, LastMember.WARN, timeout);
+    }
+
+    public void takeOutUnlessLast(List<Registration> members, Duration timeout) {
+        takeOut(members, LastMember.KEEP, timeout);
+    }
+
+    private void takeOut(List<Registration> members, LastMember lastMember, Duration timeout) {
+        if (!isNothingToDo(members, "nothing was taken out")) {
+            removal(members, new Terms(Kind.LASTING, new Scope.Members(), lastMember, "", task()), timeout)
+                    .takeOut(life);
+        }
+    }
+
+    /** Cordons a host until it is put back. */
+    public void takeOut(InstanceCordons host, String reason, boolean acceptsOutage, Duration timeout) {
+        removal(host, lasting(reason, acceptsOutage), timeout).takeOut(Optional.empty());
+        Log.of(host.id())
+                .info("taken out" + (CordonStore.isInEc2(host) ? "; " + PutBackAdvice.putBack(host.id()) : ""));
+    }
+
+    public Preview previewTakeOut(InstanceCordons host, String reason, boolean acceptsOutage, Duration timeout) {
+        return removal(host, lasting(reason, acceptsOutage), timeout).preview();
+    }
+
+    private static Terms lasting(String reason, boolean acceptsOutage) {
+        String text = Printable.escape(reason.strip());
+        if (text.length() > CordonTags.LONGEST_VALUE) {
+            throw new RollcallException(
+                    ExitCode.USAGE,
+                    "the reason has " + text.length() + " characters: expected at most " + CordonTags.LONGEST_VALUE);
+        }
+        return new Terms(
+                Kind.LASTING, new Scope.Instance(), acceptsOutage ? LastMember.ACCEPT : LastMember.KEEP, text, task());
+    }
+
+    private static Terms temporary(Scope scope, Task task) {
+        String reason = switch (task) {
+            case Task.Other _ -> "";
+            case Task.Job job -> "the job " + job.name();
+            case Task.Roll roll -> "a roll of " + roll.fleet();
+        };
+        return new Terms(Kind.TEMPORARY, scope, LastMember.KEEP, reason, task);
+    }
+
+    public void whileOut(String instance, Duration timeout, Runnable block) {
+        removal(host(instance, timeout), temporary(new Scope.Instance(), task()), timeout)
+                .whileOut(block, () -> {})
+                .run();
+    }
+
+    public void whileOut(List<Registration> members, Duration timeout, Runnable block) {
+        if (members instanceof NoRegistrations none) {
+            throw new RollcallException(ExitCode.CONFIG, none.problem());
+        }
+        if (!isNothingToDo(members, "the block did not run")) {
+            removal(members, temporary(new Scope.Members(), task()), timeout)
+                    .whileOut(block, () -> {})
+                    .run();
+        }
+    }
+
+    /** Prepares the turn of a whole instance in a roll. */
+    public RollTurn turn(Task.Roll roll, String instance, Duration timeout) {
+        return new RollTurn(removal(host(instance, timeout), temporary(new Scope.Instance(), roll), timeout));
+    }
+
+    /** Prepares the turn of some members of one host in a roll. */
+    public RollTurn turn(Task.Roll roll, List<Registration> members, Scope scope, Duration timeout) {
+        return new RollTurn(removal(members, temporary(scope, roll), timeout));
+    }
+
+    /** Returns the host of a fleet's member. */
+    public InstanceCordons hostIn(String fleet, String id) {
+        return store().hostOf(
+                        id,
+                        IpAddress.canonical(id) == null
+                                ? Optional.empty()
+                                : balancers.named(fleet).vpc());
+    }
+
     public void putBack(List<Registration> members, Duration timeout) {
-        Traffic traffic = new Traffic(clock, balancers.hosts(), timeout);
-        List<Deregistration> leftOut = members instanceof SearchResult found ? found.leftOut() : List.of();
-        if (members.isEmpty() && leftOut.isEmpty()) {
-            sayNothingWasDone(members, "nothing was put back");
-            return;
-        }
-        List<ChangedMember> targets = lookup.targets(members, leftOut, Call.PUT_BACK, traffic);
-        try (MemberLocks returning = new MemberLocks(records.folder())) {
-            targets.stream()
-                    .filter(ChangedMember::isRecorded)
-                    .forEach(one -> returning.take(DeregistrationRecords.RETURNING
-                            + one.deregistration().key()));
-            new RegistrationChange(clock, records, traffic).putBack(targets);
+        if (!isNothingToDo(members, "nothing was put back")) {
+            Call call = call(timeout);
+            new PutBack(call).members(byHost(members, call, this::hostOfIfAllowed, Was.UNHEALTHY));
         }
     }
 
-    /** Puts back every recorded registration of an instance or address. */
-    public void putBack(String instance, Duration timeout) {
-        Owner owner = owner(instance, "");
-        Traffic traffic = new Traffic(clock, balancers.hosts(), timeout);
-        List<ChangedMember> targets = lookup.targets(List.of(), notForeign(owner), Call.PUT_BACK, traffic);
-        if (targets.isEmpty()) {
-            traffic.throwFailures();
-            SearchResult found = search(owner, traffic.retry());
-            if (found.isEmpty() || !found.stream().allMatch(Registration::isHealthy)) {
+    /** Like the tools, a script that may not read cordons ignores them when it registers a member. */
+    private InstanceCordons hostOfIfAllowed(Registration given, Place place) {
+        try {
+            return hostOf(given, place);
+        } catch (RollcallException e) {
+            if (!AwsErrors.isDenied(e)) {
+                throw e;
+            }
+            Log.of(place.name())
+                    .warn("cannot read its cordons, so they are ignored: " + e.problem(), "member", given.member());
+            return store.standIn(given.id(), place.vpc());
+        }
+    }
+
+    /** Ends the cordons of a host, and returns them. */
+    public List<Cordon> putBack(InstanceCordons host, Duration timeout) {
+        Call call = call(timeout);
+        List<Cordon> ended = new PutBack(call).instance(host);
+        if (ended.isEmpty()) {
+            List<Row> rows = balancers.search(host.instance(), call.retry());
+            if (!rows.isEmpty() && rows.stream().allMatch(row -> row.health().state() == State.IN_SERVICE)) {
+                Log.of(host.id()).info("nothing to put back, because it is in service");
+            } else if (CordonStore.isInEc2(host)) {
+                Log.of(host.id())
+                        .warn("nothing to put back, because it has no cordon; it is "
+                                + (rows.isEmpty() ? "in no load balancer" : "not in service"));
+            } else {
                 throw new RollcallException(
                         ExitCode.CONFIG,
-                        instance + " is not in service, and " + records.folder() + " has no record of where it was;"
-                                + " check the account, the region and the user, or pass Registration.of(BALANCER, ID) to putBack");
-            }
-            LOG.info("nothing to put back, because it is in service", "member", instance);
-            return;
-        }
-        try (MemberLocks claims = new MemberLocks(records.folder())) {
-            claim(claims, targets);
-            new RegistrationChange(clock, records, traffic).putBack(targets);
-        }
-    }
-
-    /** Takes an instance or address out of every load balancer under the rules of {@code whileOut}, and keeps it out. */
-    public void takeOut(String instance, Duration timeout) {
-        omitted.beforeHolding(owner(instance, ""));
-        guarded(searchPatiently(instance, timeout), timeout, Call.HOLD, RegistrationChange::hold);
-    }
-
-    /** Runs a block while an instance or address is out of every load balancer. */
-    public void whileOut(String instance, Duration timeout, Runnable block) {
-        whileOut(searchPatiently(instance, timeout), timeout, block);
-    }
-
-    private SearchResult searchPatiently(String instance, Duration timeout) {
-        Owner owner = owner(instance, "");
-        try {
-            return search(owner, new Traffic(clock, balancers.hosts(), timeout).retry());
-        } catch (RollcallException e) {
-            throw new RollcallException(e.exit(), e.getMessage() + reminders(owner), e);
-        }
-    }
-
-    /** Runs a block while the members are out. */
-    public void whileOut(List<Registration> members, Duration timeout, Runnable block) {
-        guarded(members, timeout, Call.WHILE_OUT, (change, targets) -> change.whileOut(targets, block));
-    }
-
-    private void guarded(
-            List<Registration> members,
-            Duration timeout,
-            Call call,
-            BiConsumer<RegistrationChange, List<ChangedMember>> work) {
-        Traffic traffic = new Traffic(clock, balancers.hosts(), timeout);
-        List<Deregistration> leftOut = members instanceof SearchResult found
-                ? found.leftOut().stream().filter(Deregistration::isTemporary).toList()
-                : List.of();
-        List<ChangedMember> targets = lookup.targets(members, leftOut, call, traffic);
-        traffic.throwFailures();
-        if (targets.isEmpty()) {
-            if (members instanceof SearchResult found) {
-                throw nowhere(found.owner());
-            }
-            sayNothingWasDone(members, "the block did not run");
-            return;
-        }
-        try (MemberLocks claims = new MemberLocks(records.folder())) {
-            claim(claims, targets);
-            work.accept(new RegistrationChange(clock, records, traffic), targets);
-        }
-    }
-
-    /** Runs the block of a job, so that {@link #checkLeftOutBy} can find the members that it takes out. */
-    public static void inJob(String job, Runnable block) {
-        DeregistrationRecords.inJob(job, block);
-    }
-
-    /**
-     * Fails if an earlier run of a job has left this host out, because the host then cannot become the master and finish that job.
-     * It only warns if the job has left another host out, or if another script has left this host out. It reads a load balancer only
-     * if such a record exists.
-     */
-    public void checkLeftOutBy(String job, InstanceIdentity self) {
-        if (!mayHaveRecords()) {
-            return;
-        }
-        List<String> problems = new ArrayList<>();
-        for (Deregistration record : records.overdue()) {
-            boolean isOfJob = record.job().equals(job);
-            boolean isOfThisHost = Stream.of(self.id(), self.privateIp(), self.ipv6())
-                    .filter(Objects::nonNull)
-                    .anyMatch(name -> record.belongsTo(new Owner(name, "")));
-            if (!(isOfJob || isOfThisHost) || !isStillOut(record)) {
-                continue;
-            }
-            if (isOfJob && isOfThisHost) {
-                problems.add("an earlier run left " + record + " out of service; " + record.remedy());
-            } else {
-                String problem = isOfJob
-                        ? "an earlier run of the job " + job + " left this member out of service; "
-                        : "a script left this instance out; ";
-                Log.of(record.balancer()).warn(problem + record.remedy(), "member", record.member());
+                        host.id()
+                                + " is not in service, and belongs to no instance, so there is no record of where it was;"
+                                + " pass Registration.of(BALANCER, ADDRESS) to putBack");
             }
         }
-        if (!problems.isEmpty()) {
-            throw new RollcallException(
-                    ExitCode.TEMPORARY, "the job " + job + " cannot run here now, and " + String.join("; ", problems));
-        }
+        return ended;
     }
 
-    /** The records are stored by region. A script whose fleet is an ARN needs no region, and cannot take a member out without one. */
-    private boolean mayHaveRecords() {
-        try {
-            return Files.isDirectory(state) && Files.isDirectory(records.folder());
-        } catch (RollcallException noRegion) {
-            LOG.debug("cannot look for members that a script left out: " + noRegion.getMessage());
-            return false;
-        }
-    }
-
-    /** A member whose load balancer cannot be read counts as out, unless the load balancer was deleted. */
-    private boolean isStillOut(Deregistration record) {
-        try {
-            Place place = balancers.named(record.balancer());
-            return place.key().equals(record.place())
-                    && records.isStillOut(record, place.balancer().health());
-        } catch (RollcallException e) {
-            Log.of(record.balancer()).trace(e);
-            return !AwsErrors.isNotFound(e);
-        }
-    }
-
-    private RollcallException nowhere(Owner owner) {
-        return new RollcallException(
-                ExitCode.CONFIG,
-                owner.id() + " is in no load balancer of this region ("
-                        + balancers.aws().region() + ")" + reminders(owner));
-    }
-
-    private List<Deregistration> notForeign(Owner owner) {
-        return records.recordedFor(owner).stream()
-                .filter(record -> records.accountOf(record) != Verdict.FOREIGN)
-                .toList();
-    }
-
-    private String reminders(Owner owner) {
-        List<Deregistration> recorded = notForeign(owner);
-        return recorded.isEmpty()
-                ? ""
-                : "; a script took out " + recorded + "; " + recorded.get(0).remedy();
-    }
-
-    private static void claim(MemberLocks claims, List<ChangedMember> targets) {
-        for (ChangedMember one : targets) {
-            if (!claims.take(one.deregistration().key())) {
-                throw new RollcallException(
-                        ExitCode.TEMPORARY, one + " is being handled by a script that is still running");
-            }
-        }
+    public Preview previewPutBack(InstanceCordons host, Duration timeout) {
+        return new PutBack(call(timeout)).preview(host);
     }
 }

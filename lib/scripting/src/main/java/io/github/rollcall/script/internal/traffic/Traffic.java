@@ -10,14 +10,18 @@ import io.github.rollcall.loadbalancer.internal.TrafficState;
 import io.github.rollcall.loadbalancer.internal.TrafficWatch;
 import io.github.rollcall.loadbalancer.internal.TrafficWatch.Cause;
 import io.github.rollcall.loadbalancer.internal.WaitResult;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Was;
+import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
+import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
-import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.Retry;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,94 +29,144 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Makes the requests and waits of one call. Each step returns the members for which it succeeded and collects the failures,
- * so that a load balancer that fails does not stop the others. The timeout applies to each step. Not thread-safe.
+ * Changes the members of one call in their load balancers, and waits for the result. Each step returns the members for which it succeeded,
+ * and notes the failures in the call. Not thread-safe.
  */
 @NullMarked
 final class Traffic {
-    /** A throttled request is retried this long even if the timeout is shorter. elb-presence uses the same time. */
-    static final Duration WHILE_THROTTLED = Duration.ofSeconds(90);
+    /** A member that is registered this long after its deregistration has been registered again. */
+    private static final Duration SETTLED = TrafficRule.VISIBLE_WITHIN.multipliedBy(2);
 
-    private static final String REGISTERED_AGAIN =
-            "if lbmanager or elb-presence manages it, see docs/library-reference.md#an-instance-that-a-tool-manages";
+    private final Call call;
+    private final Timeline time;
 
-    private final ScriptClock clock;
-    private final Terminations terminations;
-    private final Duration timeout;
-    private final List<RollcallException> failures = new ArrayList<>();
+    /** Holds the time of each deregistration whose drain was not seen to end. */
+    private final Map<Placement, Long> deregisteredAt = new HashMap<>();
 
-    /** Holds the keys of the members whose drain is known to be over. AWS does not ignore their registration. */
-    private final Set<String> pastTheirDrain = new HashSet<>();
+    /** Holds the members whose drain is known to be over. AWS does not ignore their registration. */
+    private final Set<Placement> pastTheirDrain = new HashSet<>();
 
-    /** Holds the keys of the members that were last seen deregistered, although this call had registered them. */
-    private final Set<String> removedAgain = new HashSet<>();
+    /** Holds the members that were last seen deregistered, although this call had registered them. */
+    private final Set<Placement> removedAgain = new HashSet<>();
 
-    Traffic(ScriptClock clock, Hosts hosts, Duration timeout) {
-        this.clock = clock;
-        this.terminations = new Terminations(hosts);
-        this.timeout = timeout;
-    }
+    /** Holds the ports that cannot stand for a member that has returned on a new port. */
+    private final Set<Placement> knownPorts = new HashSet<>();
 
-    /** Returns the retries of one step, which last until the timeout. */
-    Retry retry() {
-        return clock.retry()
-                .within(failure -> failure.exit() == ExitCode.TEMPORARY
-                        ? Collections.max(List.of(timeout, WHILE_THROTTLED))
-                        : timeout)
-                .logging(new OutageLog(Log.of("aws")));
-    }
+    private final Set<String> listedBeforeReturn = new HashSet<>();
+    private final Set<String> withUnknownPorts = new HashSet<>();
+    private boolean knowsOtherPorts;
+    private final Set<String> ending = new HashSet<>();
+    private final Set<String> terminated = new HashSet<>();
+    private boolean isEc2Usable = true;
 
-    /** Makes a request for every item, and repeats those that fail temporarily. */
-    <T> List<T> forEach(List<T> items, Function<T, String> problem, Consumer<T> request) {
-        List<T> pending = new ArrayList<>(items);
-        Map<T, RollcallException> failed = new LinkedHashMap<>();
-        try {
-            retry().run(() -> {
-                pending.removeIf(item -> isSettled(item, request, failed));
-                if (!pending.isEmpty()) {
-                    throw failed.get(pending.get(0));
-                }
-            });
-        } catch (RollcallException givenUp) {
-            Log.of("aws").trace(givenUp);
-        }
-        failed.forEach((item, e) -> fail(e.exit(), problem.apply(item) + ": " + e.getMessage()));
-        return items.stream().filter(item -> !failed.containsKey(item)).toList();
-    }
-
-    private static <T> boolean isSettled(T item, Consumer<T> request, Map<T, RollcallException> failed) {
-        try {
-            request.accept(item);
-            failed.remove(item);
-            return true;
-        } catch (RollcallException e) {
-            failed.put(item, e);
-            return !e.isTransient();
-        }
+    Traffic(Call call) {
+        this.call = call;
+        time = call.clock.time();
     }
 
     /** Deregisters all members before any wait, so that they drain at the same time. */
     List<ChangedMember> deregister(List<ChangedMember> targets) {
-        return forEach(targets, one -> one + " was not deregistered", one -> {
+        return call.forEach(targets, one -> one + " was not deregistered", one -> {
+            pastTheirDrain.remove(one.placement());
+            deregisteredAt.put(one.placement(), time.nanoTime());
             one.place().balancer().deregister(List.of(one.member()));
+            deregisteredAt.put(one.placement(), time.nanoTime());
             one.log().info("deregistered", "member", one.member());
         });
     }
 
+    /** Waits until each member is drained or has been registered again. */
+    void awaitDrained(List<ChangedMember> targets, PollLoop polls) {
+        long start = time.nanoTime();
+        call.clock.waitFor("the drain");
+        Predicate<TrafficState> isWanted = state -> state == TrafficState.DRAINED
+                || (state.isRegistered() && time.since(start).compareTo(SETTLED) >= 0);
+        await(polls, targets, Cause.DEREGISTRATION, "drained", isWanted, call.timeout)
+                .forEach((one, state) -> {
+                    if (state == TrafficState.DRAINED) {
+                        deregisteredAt.remove(one.placement());
+                        one.log().info("drained", "member", one.member());
+                    }
+                });
+    }
+
+    /** Returns true if the last wait has seen the end of a member's drain. */
+    boolean isDrained(Placement placement) {
+        return !deregisteredAt.containsKey(placement);
+    }
+
+    /** Declares a cordon that this call ends, although a lagging response can still show it in force. */
+    void noteEnding(Cordon cordon) {
+        ending.add(cordon.id());
+    }
+
+    /** Declares the ports that kept serving when the members were taken out. */
+    void noteOtherPorts(Collection<Placement> ports) {
+        knownPorts.addAll(ports);
+        knowsOtherPorts = true;
+    }
+
+    /** If this call has not seen the removal, any port that no cordon covers may have served all along. */
+    void noteUncoveredPorts(ChangedMember target) {
+        if (!knowsOtherPorts
+                && target.member().port() != null
+                && listedBeforeReturn.add(target.place().key())) {
+            try {
+                target.place()
+                        .balancer()
+                        .health()
+                        .forEach(row -> knownPorts.add(target.place().placement(row.member())));
+            } catch (RollcallException e) {
+                // The registration must not wait for a read.
+                target.log().trace(e);
+                withUnknownPorts.add(target.place().key());
+            }
+        }
+    }
+
+    /** Reads a member before its registration. A failed request is not repeated, because that would delay the return. */
+    TrafficState stateOf(ChangedMember target) {
+        try {
+            MemberHealth health = target.place().balancer().health(target.member());
+            noteIfPastItsDrain(target, health);
+            if (health.state() == State.IN_SERVICE) {
+                // An earlier run may have deregistered it too recently for AWS to show that.
+                deregisteredAt.putIfAbsent(target.placement(), time.nanoTime());
+            }
+            return TrafficRule.judge(new TrafficRule.Reading.Listed(health), Set.of(TrafficRule.Premise.DEREGISTERED));
+        } catch (RollcallException e) {
+            target.log().trace(e);
+            return TrafficState.UNKNOWN;
+        }
+    }
+
+    /** Other states prove nothing, because a lagging response can show them during a drain. */
+    private void noteIfPastItsDrain(ChangedMember target, MemberHealth health) {
+        if ((health.state() == State.ABSENT || health.state() == State.INITIAL) && !isJustDeregistered(target)) {
+            pastTheirDrain.add(target.placement());
+        }
+    }
+
+    /** Right after an unfinished drain, AWS can still report the health from before the deregistration. */
+    private boolean isJustDeregistered(ChangedMember target) {
+        Long since = deregisteredAt.get(target.placement());
+        return since != null && time.since(since).compareTo(TrafficRule.VISIBLE_WITHIN) < 0;
+    }
+
     /** All members of a terminated instance fail without a retry, including its addresses, which AWS would accept. */
     List<ChangedMember> register(List<ChangedMember> targets) {
+        targets.stream()
+                .filter(one -> one.host().instance().state().isGone())
+                .forEach(one -> terminated.add(one.host().id()));
         List<ChangedMember> settled =
-                forEach(targets, one -> one + " was not registered", this::registerUnlessTerminated);
+                call.forEach(targets, one -> one + " was not registered", this::registerUnlessTerminated);
         settled.stream()
                 .filter(this::isTerminated)
-                .forEach(one -> fail(
+                .forEach(one -> call.fail(
                         ExitCode.TEMPORARY,
                         one + " cannot return to service, because EC2 reports the instance as terminated"));
         return settled.stream().filter(one -> !isTerminated(one)).toList();
@@ -127,99 +181,77 @@ final class Traffic {
             target.log().info("registered", "member", target.member());
         } catch (RollcallException e) {
             // AWS rejects an instance that is starting or stopped with the same error.
-            String instance = target.deregistration().owner().id();
-            if (!AwsErrors.isAboutMembers(e) || !terminations.lookUp(instance)) {
+            if (!AwsErrors.isAboutMembers(e)
+                    || lookUp(target)
+                            .filter(host -> host.instance().state().isGone())
+                            .isEmpty()) {
                 throw e;
             }
+            terminated.add(target.host().id());
         }
     }
 
-    /** Returns true if {@link #register} has found that the member's instance is terminated. */
-    boolean isTerminated(ChangedMember target) {
-        return terminations.contains(target.deregistration().owner().id());
-    }
-
-    List<ChangedMember> awaitDrained(List<ChangedMember> targets, PollLoop polls) {
-        Map<ChangedMember, TrafficState> reached =
-                await(polls, targets, Cause.DEREGISTRATION, "drained", state -> state == TrafficState.DRAINED, timeout);
-        reached.keySet().forEach(one -> one.log().info("drained", "member", one.member()));
-        return List.copyOf(reached.keySet());
-    }
-
-    /** Looks again at members that were drained, and waits if one has been registered since. */
-    void confirmDrained(List<ChangedMember> targets) {
-        await(targets, Cause.DEREGISTRATION, "drained", state -> state == TrafficState.DRAINED, timeout);
-    }
-
-    /** Reads a member before its registration. A failed request is not repeated, because that would delay the return. */
-    TrafficState stateOf(ChangedMember target) {
+    /** Once EC2 has denied a read or was unreachable, no more are made, because each timeout would delay the return of the members. */
+    private Optional<InstanceCordons> lookUp(ChangedMember target) {
         try {
-            MemberHealth health = target.place().balancer().health(target.member());
-            noteIfPastItsDrain(target, health);
-            return TrafficRule.judge(new TrafficRule.Reading.Listed(health), Set.of(TrafficRule.Premise.DEREGISTERED));
+            return isEc2Usable && target.host().id().startsWith("i-")
+                    ? call.store.instance(target.host().id())
+                    : Optional.empty();
         } catch (RollcallException e) {
-            target.log().trace(e);
-            return TrafficState.UNKNOWN;
+            Log.of("ec2").debug("cannot read " + target.host().id() + ": " + e.getMessage());
+            isEc2Usable = e.isTransient() && !AwsErrors.code(e).isEmpty();
+            return Optional.empty();
         }
     }
 
-    /** Other states prove nothing, because a lagging response can show them during a drain. */
-    private void noteIfPastItsDrain(ChangedMember target, MemberHealth health) {
-        if ((health.state() == State.ABSENT || health.state() == State.INITIAL) && !isJustDeregistered(target)) {
-            pastTheirDrain.add(target.deregistration().key());
-        }
+    private boolean isTerminated(ChangedMember target) {
+        return terminated.contains(target.host().id());
     }
 
-    /** Right after an unfinished drain, AWS can still report the health from before the deregistration. */
-    private boolean isJustDeregistered(ChangedMember target) {
-        Deregistration record = target.deregistration();
-        Duration age = Duration.between(record.since(), clock.time().instant());
-        return !record.isDrained() && age.abs().compareTo(TrafficRule.VISIBLE_WITHIN) < 0;
-    }
-
-    /** Returns true if somebody else deregistered the member while {@link #awaitBack} waited for it. */
-    boolean wasRemovedAgain(ChangedMember target) {
-        return removedAgain.contains(target.deregistration().key());
+    /** Returns true if no later run may register the member, because it is terminated or somebody else has removed it again. */
+    boolean isLost(ChangedMember target) {
+        return isTerminated(target) || removedAgain.contains(target.placement());
     }
 
     /**
      * Waits until the members that were healthy are in service, and the others are registered.
      *
      * @param isExiting returns true if the process is exiting, in which case no health check is awaited
-     * @return the members that are registered, with false for those whose health was not awaited
+     * @return the members that are confirmed to be back
      */
-    Map<ChangedMember, Boolean> awaitBack(List<ChangedMember> targets, BooleanSupplier isExiting) {
-        long start = clock.time().nanoTime();
-        Map<Boolean, List<ChangedMember>> byHealth = targets.stream()
-                .collect(Collectors.partitioningBy(one -> one.deregistration().wasHealthy()));
-        Map<ChangedMember, Boolean> back = new LinkedHashMap<>();
-        await(
-                        byHealth.getOrDefault(false, List.of()),
+    List<ChangedMember> awaitBack(List<ChangedMember> targets, BooleanSupplier isExiting) {
+        long start = time.nanoTime();
+        call.clock.waitFor("the health checks");
+        targets.forEach(one -> knownPorts.add(one.placement()));
+        List<ChangedMember> healthy =
+                targets.stream().filter(one -> one.owed() == Was.HEALTHY).toList();
+        List<ChangedMember> others =
+                targets.stream().filter(one -> one.owed() != Was.HEALTHY).toList();
+        List<ChangedMember> back = new ArrayList<>(await(
+                        call.clock.polls(),
+                        others,
                         Cause.REGISTRATION,
                         "listed",
                         TrafficState::isRegistered,
-                        timeout)
-                .forEach((one, state) -> {
-                    one.log().info("listed", "member", one.member());
-                    back.put(one, true);
-                });
+                        call.timeout)
+                .keySet());
+        back.forEach(one -> one.log().info("listed", "member", one.member()));
+        Predicate<TrafficState> isWanted =
+                state -> state == TrafficState.IN_SERVICE || (state.isRegistered() && isExiting.getAsBoolean());
         await(
-                        byHealth.getOrDefault(true, List.of()),
+                        call.clock.polls(),
+                        healthy,
                         Cause.REGISTRATION,
                         "in service",
-                        state -> state == TrafficState.IN_SERVICE || (state.isRegistered() && isExiting.getAsBoolean()),
-                        timeout.minus(clock.time().since(start)))
+                        isWanted,
+                        call.timeout.minus(time.since(start)))
                 .forEach((one, state) -> {
-                    boolean isInService = state == TrafficState.IN_SERVICE;
-                    one.log().info(isInService ? "in service" : "listed", "member", one.member());
-                    back.put(one, isInService);
+                    one.log().info(state == TrafficState.IN_SERVICE ? "in service" : "listed", "member", one.member());
+                    if (state == TrafficState.IN_SERVICE) {
+                        back.add(one);
+                    }
                 });
         return back;
-    }
-
-    private Map<ChangedMember, TrafficState> await(
-            List<ChangedMember> targets, Cause cause, String goal, Predicate<TrafficState> isWanted, Duration limit) {
-        return await(clock.polls(), targets, cause, goal, isWanted, limit);
     }
 
     private Map<ChangedMember, TrafficState> await(
@@ -231,79 +263,38 @@ final class Traffic {
             Duration limit) {
         List<TrafficWatch> watches = targets.stream()
                 .map(one -> new TrafficWatch(
-                        cause == Cause.REGISTRATION ? new Returning(one) : new Leaving(one),
+                        cause == Cause.REGISTRATION
+                                ? new Returning(one)
+                                : () -> Optional.of(
+                                        List.of(one.place().balancer().health(one.member()))),
                         cause,
                         TrafficWatch.Fallback.FAIL,
                         one.log(),
-                        clock.time()::nanoTime))
+                        time::nanoTime))
                 .toList();
         List<WaitResult> results = polls.until(isWanted, watches, limit);
         Map<ChangedMember, TrafficState> reached = new LinkedHashMap<>();
         for (int i = 0; i < targets.size(); i++) {
             ChangedMember one = targets.get(i);
+            boolean isRemoved = removedAgain.contains(one.placement());
             switch (results.get(i)) {
                 case WaitResult.Reached result -> reached.put(one, result.state());
-                case WaitResult.TimedOut late -> {
-                    boolean isRegisteredAgain =
-                            cause == Cause.DEREGISTRATION && late.state().isRegistered();
-                    fail(
+                case WaitResult.TimedOut late ->
+                    call.fail(
                             ExitCode.TEMPORARY,
                             one + " is not " + goal + " in time ("
                                     + late.reason().replace(one.member() + " is ", "") + ")"
-                                    + (isRegisteredAgain ? "; " + REGISTERED_AGAIN : "")
-                                    + (wasRemovedAgain(one)
-                                            ? "; another client has deregistered it, so it stays out"
-                                            : ""));
-                }
+                                    + (isRemoved ? "; another client has deregistered it, so it stays out" : ""));
                 case WaitResult.Failed failed ->
-                    fail(
-                            failed.cause().exit(),
-                            one + " is not known to be " + goal + ": "
+                    call.fail(
+                            isRemoved ? ExitCode.TEMPORARY : failed.cause().exit(),
+                            one + " is not " + (isRemoved ? "" : "known to be ") + goal + ": "
                                     + failed.cause().getMessage());
                 case WaitResult.Presumed _, WaitResult.Cancelled _ ->
-                    fail(ExitCode.TEMPORARY, one + " is not known to be " + goal + ": interrupted");
+                    call.fail(ExitCode.TEMPORARY, one + " is not known to be " + goal + ": interrupted");
             }
         }
         return reached;
-    }
-
-    void fail(int exit, String problem) {
-        failures.add(new RollcallException(exit, problem));
-    }
-
-    /** Throws the failures so far as one exception, and forgets them. */
-    void throwFailures() {
-        if (!failures.isEmpty()) {
-            RollcallException all = new RollcallException(
-                    failures.stream().mapToInt(RollcallException::exit).max().orElseThrow(),
-                    failures.stream().map(RollcallException::getMessage).collect(Collectors.joining("; ")));
-            failures.clear();
-            throw all;
-        }
-    }
-
-    /** Reads a member after its deregistration. */
-    private final class Leaving implements HealthSource {
-        private final ChangedMember target;
-        private final long start = clock.time().nanoTime();
-
-        Leaving(ChangedMember target) {
-            this.target = target;
-        }
-
-        @Override
-        public Optional<List<MemberHealth>> read() {
-            return Optional.of(List.of(target.place().balancer().health(target.member())));
-        }
-
-        /** If an earlier run was interrupted while it registered the member, AWS can still report it as absent. */
-        @Override
-        public Set<TrafficRule.Premise> premises() {
-            return target.deregistration().isReturning()
-                            && clock.time().since(start).compareTo(TrafficRule.VISIBLE_WITHIN) < 0
-                    ? Set.of(TrafficRule.Premise.RECENT_REGISTRATION)
-                    : Set.of();
-        }
     }
 
     /**
@@ -312,7 +303,7 @@ final class Traffic {
      */
     private final class Returning implements HealthSource {
         private final ChangedMember target;
-        private long registeredAt = clock.time().nanoTime();
+        private long registeredAt = time.nanoTime();
 
         /** A member that stays absent proves no removal, because its registration may still be waiting in AWS. */
         private boolean wasListed;
@@ -323,22 +314,54 @@ final class Traffic {
 
         @Override
         public Optional<List<MemberHealth>> read() {
-            String key = target.deregistration().key();
-            boolean mayBeIgnored = target.isOurs() && !pastTheirDrain.contains(key);
-            boolean isVisible = clock.time().since(registeredAt).compareTo(TrafficRule.VISIBLE_WITHIN) >= 0;
+            Placement placement = target.placement();
+            boolean mayBeIgnored = !pastTheirDrain.contains(placement);
+            boolean isVisible = time.since(registeredAt).compareTo(TrafficRule.VISIBLE_WITHIN) >= 0;
             MemberHealth health = target.place().balancer().health(target.member());
             if (mayBeIgnored && health.state() == State.ABSENT) {
                 target.place().balancer().register(List.of(target.member()));
-                registeredAt = clock.time().nanoTime();
+                registeredAt = time.nanoTime();
             }
             wasListed |= mayBeIgnored ? health.state() == State.INITIAL : health.state() != State.ABSENT;
-            if (!mayBeIgnored && wasListed && isVisible && ChangedMember.isOut(health.state())) {
-                removedAgain.add(key);
-            } else {
-                removedAgain.remove(key);
-            }
+            removedAgain.remove(placement);
             noteIfPastItsDrain(target, health);
-            return Optional.of(List.of(health));
+            boolean isDown = isVisible && health.state() != State.IN_SERVICE && health.state() != State.INITIAL;
+            Optional<MemberHealth> moved = isDown ? onNewPort() : Optional.empty();
+            if (moved.isEmpty() && isDown && !mayBeIgnored && ChangedMember.isOut(health.state())) {
+                noteRemoval();
+            }
+            return Optional.of(List.of(moved.orElse(health)));
+        }
+
+        private void noteRemoval() {
+            Optional<Cordon> cordon = lookUp(target).stream()
+                    .flatMap(host -> host.cordons().stream())
+                    .filter(other -> other.covers(target.placement()) && !ending.contains(other.id()))
+                    .findFirst();
+            if (wasListed || cordon.isPresent()) {
+                removedAgain.add(target.placement());
+            }
+            if (cordon.isPresent()) {
+                throw new RollcallException(
+                        ExitCode.CONFIG, "it is " + cordon.get().describe());
+            }
+        }
+
+        /** After a restart, a container can have another port, which lbmanager registers. Each new port stands for one member. */
+        private Optional<MemberHealth> onNewPort() {
+            if (target.member().port() == null
+                    || withUnknownPorts.contains(target.place().key())) {
+                return Optional.empty();
+            }
+            Optional<MemberHealth> moved = target.place().balancer().health().stream()
+                    .filter(one -> one.member().id().equals(target.member().id()) && one.state() == State.IN_SERVICE)
+                    .filter(one -> !knownPorts.contains(target.place().placement(one.member())))
+                    .findFirst();
+            moved.ifPresent(one -> {
+                knownPorts.add(target.place().placement(one.member()));
+                target.log().info("has returned as " + one.member(), "member", target.member());
+            });
+            return moved;
         }
 
         @Override

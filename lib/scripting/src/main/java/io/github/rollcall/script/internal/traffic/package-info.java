@@ -1,2 +1,5 @@
-/** Takes members out of service for a script, remembers them, and puts them back. */
+/**
+ * Takes members out under a cordon, and puts them back. {@code MemberRemoval} and {@code MemberReturn} have the order of the steps, and
+ * {@code LastMemberRule} protects the last healthy member.
+ */
 package io.github.rollcall.script.internal.traffic;

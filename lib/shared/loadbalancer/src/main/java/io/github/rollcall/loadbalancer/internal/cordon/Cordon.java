@@ -88,18 +88,43 @@ public record Cordon(
      */
     public record Origin(String owner, Instant since, String reason, Task task) {}
 
-    /** A registration that was removed, and whether it was in service then. */
-    public record Removed(Placement placement, boolean wasHealthy) {}
+    /** What a member was before its removal, from the least to the most that its return must restore. */
+    public enum Was {
+        /** Somebody else had deregistered it. The cordon covers it, but its end does not register it. */
+        ABSENT,
+        UNHEALTHY,
+        HEALTHY;
+
+        /** Returns the later of two constants. */
+        public Was orBetter(Was other) {
+            return compareTo(other) >= 0 ? this : other;
+        }
+    }
+
+    /** A member that a cordon has recorded. */
+    public record Removed(Placement placement, Was was) {
+        /** Creates the record of a member that was registered. */
+        public Removed(Placement placement, boolean wasHealthy) {
+            this(placement, wasHealthy ? Was.HEALTHY : Was.UNHEALTHY);
+        }
+
+        /** Returns true if the member was in service. */
+        public boolean wasHealthy() {
+            return was == Was.HEALTHY;
+        }
+    }
 
     /** Lists each member once, in a fixed order. A member that was recorded twice was healthy if either record says so. */
     public Cordon {
-        members = members.stream()
-                .collect(Collectors.toMap(Removed::placement, Removed::wasHealthy, Boolean::logicalOr))
-                .entrySet()
-                .stream()
-                .map(entry -> new Removed(entry.getKey(), entry.getValue()))
-                .sorted(Comparator.comparing(member -> member.placement().toString()))
-                .toList();
+        members =
+                members.stream()
+                        .collect(Collectors.toMap(Removed::placement, Removed::was, Was::orBetter))
+                        .entrySet()
+                        .stream()
+                        .map(entry -> new Removed(entry.getKey(), entry.getValue()))
+                        .sorted(Comparator.comparing(
+                                member -> member.placement().toString()))
+                        .toList();
     }
 
     /** Returns true if this cordon keeps a member of its instance out. */

@@ -7,6 +7,7 @@ import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Removed;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Scope;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.State;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Task;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Was;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.Printable;
 import java.time.Instant;
@@ -47,8 +48,7 @@ public final class CordonTags {
     private static final String JOB = "job=";
     private static final String ROLL = "roll=";
     private static final String UNKNOWN_OWNER = "unknown";
-    private static final Pattern MEMBER =
-            Pattern.compile("((?:elb|tg)/[^:@=]+)(?::(\\d{1,5}))?(?:@([^=]+))?=(healthy|unhealthy)");
+    private static final Pattern MEMBER = Pattern.compile("((?:elb|tg)/[^:@=]+)(?::(\\d{1,5}))?(?:@([^=]+))?=(\\w+)");
 
     private CordonTags() {}
 
@@ -92,7 +92,7 @@ public final class CordonTags {
             String entry = removed.placement().balancer()
                     + (member.port() == null ? "" : ":" + member.port())
                     + (member.id().equals(instance) ? "" : "@" + member.id())
-                    + (removed.wasHealthy() ? "=healthy" : "=unhealthy");
+                    + "=" + word(removed.was());
             boolean fits = !values.isEmpty() && values.getLast().length() + entry.length() < LONGEST_VALUE;
             values.add(fits ? values.removeLast() + " " + entry : entry);
         }
@@ -166,7 +166,9 @@ public final class CordonTags {
         Member member = new Member(
                 Objects.requireNonNullElse(parts.group(3), instance),
                 parts.group(2) == null ? null : Integer.valueOf(parts.group(2)));
-        return Optional.of(new Removed(new Placement(parts.group(1), member), entry.endsWith("=healthy")));
+        return Optional.of(new Removed(
+                new Placement(parts.group(1), member),
+                constant(Was.values(), parts.group(4)).orElse(Was.UNHEALTHY)));
     }
 
     private static Scope scope(String text) {
