@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Classic load balancers in memory, for benchmarks: where a call takes moto milliseconds, and the description of a
@@ -146,8 +147,12 @@ public final class StandInElb implements AutoCloseable {
                 exchange.getResponseBody().write(error);
                 return;
             }
-            byte[] body = ("<" + action + "Response xmlns=\"" + NAMESPACE + "\"><" + action + "Result>"
-                            + result(action, form) + "</" + action + "Result></" + action + "Response>")
+            // No instance has a cordon.
+            String content = action.equals("DescribeInstances")
+                    ? "<reservationSet/>"
+                    : "<" + action + "Result>" + result(action, form) + "</" + action + "Result>";
+            byte[] body = ("<" + action + "Response xmlns=\"" + NAMESPACE + "\">" + content + "</" + action
+                            + "Response>")
                     .getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
@@ -164,6 +169,11 @@ public final class StandInElb implements AutoCloseable {
                 balancers.get(name).removeAll(values(form, "Instances.member."));
             case "DescribeLoadBalancers" -> {
                 return descriptions(form);
+            }
+            case "DescribeInstanceHealth" -> {
+                return balancers.get(name).stream()
+                        .map(id -> "<member><InstanceId>" + id + "</InstanceId><State>InService</State></member>")
+                        .collect(Collectors.joining("", "<InstanceStates>", "</InstanceStates>"));
             }
             default -> throw new IllegalArgumentException(action);
         }
