@@ -186,8 +186,9 @@ public final class ManagerService implements Monitored {
         phase = Phase.RUNNING_ONCE;
         watcher.readOnce();
         warnAboutV2Keys();
-        similarPaths.search();
         loop.resume(loadRecords());
+        // The search makes several requests to etcd, which now overlap with those to AWS.
+        similarPaths.search();
         CompletableFuture<Void> settled = loop.whenSettled();
         shutdown.onRequest(() -> settled.complete(null));
         settled.join();
