@@ -329,4 +329,28 @@ class ReconcileLoopTest {
         loop.resume(Map.of());
         assertThat(loop.isActive()).isFalse();
     }
+
+    @Test
+    void aReadSharesTheMembersOfTheKeysBeforeItsStepRuns() {
+        aws.members.add(new Member("i-1", null));
+        key(1);
+        loop.resume(Map.of(web, ManagedRecord.EMPTY));
+        time.runOne();
+
+        assertThat(time.waiting()).isOne();
+        assertThat(state().observation().known().orElseThrow().members())
+                .isSameAs(keys.members(web).members());
+    }
+
+    @Test
+    void onlyARegisteredNewMemberHasAHealthToRead() {
+        Set<Member> added = Set.of(new Member("i-1", null));
+        LoadBalancerState state = new LoadBalancerState(web, clock);
+        state.takenOver(Optional.of(ManagedRecord.EMPTY.withNewMembers(NewMembers.NONE.with(added, clock.instant()))));
+
+        state.readFinished(state.readStarted(), new Observation.Members(Set.of(), null, Set.of()));
+        assertThat(state.snapshot().isHealthDue()).isFalse();
+        state.readFinished(state.readStarted(), new Observation.Members(added, null, Set.of()));
+        assertThat(state.snapshot().isHealthDue()).isTrue();
+    }
 }

@@ -155,7 +155,11 @@ public final class LoadBalancerState {
             return;
         }
         observedAt = ticket.number();
-        isHealthDue = !ownership.record().newMembers().members().isEmpty();
+        // A new member that is not registered has no health to read.
+        isHealthDue = result instanceof Observation.Members listed
+                && !Collections.disjoint(
+                        listed.members(),
+                        listed.complete(ownership.record().newMembers().members()));
         forgetVisibleDeregistrations();
         if (result instanceof Observation.Members read) {
             boolean wasProvisional = lag.isProvisional();
@@ -413,15 +417,7 @@ public final class LoadBalancerState {
                     && desired.stale().isEmpty()) {
                 progress = Progress.IN_SYNC;
             }
-            shareMembersWith(desired);
-        }
-    }
-
-    /** Saves memory by keeping only one of two equal sets. */
-    private void shareMembersWith(DesiredMembers desired) {
-        if (observation instanceof Observation.Members actual
-                && actual.members().equals(desired.members())) {
-            observation = new Observation.Members(desired.members(), actual.port(), actual.ttls());
+            observation = observation.sharing(desired.members());
         }
     }
 

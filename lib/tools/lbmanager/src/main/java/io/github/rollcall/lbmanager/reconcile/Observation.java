@@ -73,6 +73,13 @@ public sealed interface Observation {
         return this instanceof Members members ? Optional.of(members) : Optional.empty();
     }
 
+    /** Returns an equal observation. If it has exactly these members, it uses their set, which saves memory. */
+    default Observation sharing(Set<Member> others) {
+        return this instanceof Members own && own.members().equals(others)
+                ? new Members(others, own.port(), own.ttls())
+                : this;
+    }
+
     /**
      * Reads one load balancer from AWS.
      *

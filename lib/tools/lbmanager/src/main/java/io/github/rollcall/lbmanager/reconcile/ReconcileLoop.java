@@ -382,7 +382,12 @@ public final class ReconcileLoop implements CordonWatch.Listener {
 
     private void finishRead(PendingRead read, Observation result) {
         lastRead = clock.instant();
-        read.state().readFinished(read.ticket(), result);
+        // A first read is faster than the steps, which write a record each. Its own members would pile up in the
+        // meantime.
+        read.state()
+                .readFinished(
+                        read.ticket(),
+                        result.sharing(desired.members(read.state().id()).members()));
         if (read.state().needsReconciliation()) {
             reconciliations.add(read.state().id());
         }
