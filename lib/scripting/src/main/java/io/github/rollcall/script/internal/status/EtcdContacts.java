@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class EtcdContacts {
+    /** Two attempts and the start of the process must fit into 15 seconds, also on a busy computer. */
+    private static final Duration CONTACT_TIMEOUT = Duration.ofSeconds(4);
+
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** What a configured endpoint has responded. */
@@ -57,7 +60,7 @@ final class EtcdContacts {
     }
 
     private Contact contact(URI url) {
-        try (EtcdConnection member = etcd.connectToMember(url, TIMEOUT)) {
+        try (EtcdConnection member = etcd.connectToMember(url, CONTACT_TIMEOUT)) {
             return new Contact(
                     url,
                     member.cluster().status().memberId(),
