@@ -170,10 +170,11 @@ class RollcallCommand extends Tool {
 
     @Command(
             name = "roll",
+            customSynopsis = "rollcall roll [OPTIONS] FLEET -- COMMAND...",
             header = "Runs a command for one host at a time, while that host is drained.",
             description =
                     "%nIt stops at the first command that fails, and leaves that host out. The next roll, from any computer,"
-                            + " starts with that host. It skips a host that somebody has taken out. Put options before FLEET.",
+                            + " starts with that host. It skips a host that somebody has taken out.",
             exitCodeList = {
                 "0:every host that is still registered has had the command",
                 "64:invalid option",
@@ -197,6 +198,11 @@ class RollcallCommand extends Tool {
 
         @Override
         public Integer call() {
+            List<String> words = spec.commandLine().getParseResult().originalArgs();
+            if (!words.subList(words.size() - command.size(), words.size()).equals(command)) {
+                // An option among the command's words would have been taken as an option of the roll.
+                throw usage("put -- before COMMAND, and the options of roll before that");
+            }
             return commands().roll(fleet, command);
         }
     }

@@ -392,4 +392,26 @@ class CordonScriptsTest {
 
         assertThat(aws.calls("RegisterTargets").getFirst().time()).isLessThan(Duration.ofMinutes(2));
     }
+
+    @Test
+    void everyPortOfAnAddressReturns() {
+        Balancer pods = aws.ipTargetGroup("pods").with("10.0.0.1", "10.0.0.2").deregistrationDelay(Duration.ZERO);
+        pods.healthyAfter(Duration.ZERO).register(new Member("10.0.0.1", 9090));
+        settle();
+
+        String log = ends(0, world.run(rc -> rc.whileOut("10.0.0.1", () -> {})));
+
+        assertThat(pods.registered()).as(log).hasSize(3);
+    }
+
+    @Test
+    void aPartnerOnAnotherPortCoversAnInstance() {
+        Balancer containers =
+                aws.targetGroup("containers").register(new Member("i-8", 32768)).register(new Member("i-9", 32769));
+        world.simulation.sleep(Duration.ofMinutes(1));
+
+        ends(0, world.run(rc -> rc.takeOut("i-8")));
+
+        assertThat(containers.registered()).containsExactly(new Member("i-9", 32769));
+    }
 }

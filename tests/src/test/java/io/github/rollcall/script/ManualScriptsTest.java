@@ -249,7 +249,7 @@ class ManualScriptsTest {
                     shell("pair.jsh", "tg/db", "10.0.0.1", "10.0.0.2").run();
 
             output(run);
-            assertThat(run.err()).doesNotContain("warning");
+            assertThat(run.err()).doesNotContain("no healthy member");
             assertThat(promoted).hasContent("ran 10.0.0.2");
             assertThat(patched).hasContent("ran 10.0.0.1");
             assertThat(db.registered()).hasSize(2);

@@ -79,7 +79,7 @@ class ShippedScriptsTest {
         Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND)).register(new Member(FIRST, 9090));
         Path log = folder.resolve("log");
 
-        InProcess.Run run = roll("api", "sh", "-c", "echo {} >>" + log).run();
+        InProcess.Run run = roll("api", "--", "sh", "-c", "echo {} >>" + log).run();
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(log).hasContent(FIRST + "\n" + SECOND);
@@ -98,7 +98,7 @@ class ShippedScriptsTest {
         });
         Path log = folder.resolve("log");
 
-        InProcess.Run run = roll("api", "sh", "-c", "echo {} >>" + log).run();
+        InProcess.Run run = roll("api", "--", "sh", "-c", "echo {} >>" + log).run();
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(api.state(SECOND)).isEqualTo(Balancer.State.ABSENT);
@@ -123,7 +123,7 @@ class ShippedScriptsTest {
         });
         Path log = folder.resolve("log");
 
-        InProcess.Run run = roll("api", "sh", "-c", "echo {} >>" + log).run();
+        InProcess.Run run = roll("api", "--", "sh", "-c", "echo {} >>" + log).run();
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(log).hasContent(String.join("\n", FIRST, "10.0.0.3", SECOND, "10.0.0.4"));
@@ -151,12 +151,11 @@ class ShippedScriptsTest {
         Path notExecutable = Files.writeString(folder.resolve("deploy"), "#!/bin/sh\n");
 
         for (String program : List.of("--timeout", "no-such-command", notExecutable.toString(), folder + "", "./{}")) {
-            InProcess.Run run = roll("api", program, "20m", "true").run();
+            InProcess.Run run = roll("api", "--", program, "20m", "true").run();
 
             assertThat(run.exit()).as("%s", run).isEqualTo(75);
             assertThat(run.err()).contains("cannot start '" + program.replace("{}", FIRST) + "'");
             assertThat(aws.calls("DeregisterTargets")).as("%s", run).isEmpty();
-            assertThat(run.err().contains("put options before")).isEqualTo(program.equals("--timeout"));
         }
     }
 
@@ -434,5 +433,17 @@ class ShippedScriptsTest {
                         .map(id -> aws.instance(id).cordons().getFirst().run(Instant.now())))
                 .containsExactly(Cordon.Run.FINISHED, Cordon.Run.ABANDONED);
         assertThat(api.registered()).hasSize(1);
+    }
+
+    @Test
+    void aRollNeverTakesAnOptionFromItsCommand() {
+        instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+
+        assertThat(roll("api", "true", "--timeout", "5m").run().exit()).isEqualTo(64);
+        InProcess.Run dry = roll("api", "--dry-run", "--", "true", "-v", "-v", "-timeout", "--help", "--", "status")
+                .run();
+
+        assertThat(dry.out()).as("%s", dry).contains("run true -v -v -timeout --help -- status");
+        assertThat(aws.calls("DeregisterTargets")).isEmpty();
     }
 }

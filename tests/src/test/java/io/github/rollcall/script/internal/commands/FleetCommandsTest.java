@@ -85,7 +85,7 @@ class FleetCommandsTest {
     }
 
     private ToIntFunction<FleetCommands> roll(String fleet, String line) {
-        return commands -> commands.roll(fleet, List.of("--", "sh", "-c", line.replace("LOG", folder + "/log")));
+        return commands -> commands.roll(fleet, List.of("sh", "-c", line.replace("LOG", folder + "/log")));
     }
 
     private void assertOnlyReads() {

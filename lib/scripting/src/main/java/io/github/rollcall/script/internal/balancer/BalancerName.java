@@ -37,8 +37,8 @@ public final class BalancerName {
         if (parts.group(2) != null && !parts.group(2).equals(region.get())) {
             throw new RollcallException(
                     ExitCode.USAGE,
-                    Printable.quote(name) + " is not in the region " + region.get()
-                            + "; use Rollcall.open(\"--region\", \"" + parts.group(2) + "\")");
+                    Printable.quote(name) + " is not in the region " + region.get() + "; give the option --region "
+                            + parts.group(2));
         }
         return (parts.group(1).toLowerCase(Locale.ROOT).equals("elb") ? CLASSIC : GROUP) + parts.group(3);
     }

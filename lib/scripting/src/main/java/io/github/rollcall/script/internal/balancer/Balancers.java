@@ -5,7 +5,6 @@ import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.Ec2Instance;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
-import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MembershipSearch;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -124,14 +122,14 @@ public record Balancers(AwsClients aws) {
                 new InstanceIdentity(id, addresses.stream().findFirst().orElse(null), null, null);
         MembershipSearch search = new MembershipSearch(aws, () -> identity, vpc);
         search.includeAddresses(addresses);
-        Map<String, LoadBalancer> found = new TreeMap<>();
-        retry.run(() -> search.resume(found::put));
+        Set<String> found = new TreeSet<>();
+        // The search's own client of a target group reads only one port.
+        retry.run(() -> search.resume((label, _) -> found.add(label.replaceFirst(":\\d+$", ""))));
         List<Row> rows = new ArrayList<>();
-        found.forEach((label, balancer) ->
-                retry.get(() -> rows(new Place(label.replaceFirst(":\\d+$", ""), balancer, null))).stream()
-                        .filter(row -> row.health.member().id().equals(id)
-                                || addresses.contains(row.health.member().id()))
-                        .forEach(rows::add));
+        found.forEach(name -> retry.get(() -> rows(named(name))).stream()
+                .filter(row -> row.health.member().id().equals(id)
+                        || addresses.contains(row.health.member().id()))
+                .forEach(rows::add));
         return rows;
     }
 

@@ -122,12 +122,7 @@ public final class FleetCommands {
     }
 
     /** Runs a command for each host of a fleet. */
-    public int roll(String typed, List<String> words) {
-        List<String> command =
-                !words.isEmpty() && words.getFirst().equals("--") ? words.subList(1, words.size()) : words;
-        if (command.isEmpty()) {
-            throw new RollcallException(ExitCode.USAGE, "COMMAND is missing");
-        }
+    public int roll(String typed, List<String> command) {
         String fleet = registrations.whileThrottled().get(() -> FleetNames.resolve(typed, aws));
         ClusterJobs groups = new ClusterJobs(
                 () -> aws, () -> options.identity().instance(), new Clients(options)::etcd, options.s3());

@@ -28,10 +28,10 @@ record RollCommand(String id, List<String> words, ScriptOptions options) impleme
                 .toList();
         String program = words.getFirst();
         if (isMissing(program)) {
-            String remedy = program.startsWith("-") ? "put options before FLEET" : "check its path and its mode";
             throw new RollcallException(
                     ExitCode.TEMPORARY,
-                    "cannot start " + Printable.quote(program) + ": not found or not executable; " + remedy);
+                    "cannot start " + Printable.quote(program)
+                            + ": not found or not executable; check its path and its mode");
         }
         return new RollCommand(id, words, options);
     }
