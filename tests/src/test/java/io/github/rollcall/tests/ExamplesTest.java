@@ -3,6 +3,7 @@ package io.github.rollcall.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.elbpresence.ElbPresenceScene;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Servers;

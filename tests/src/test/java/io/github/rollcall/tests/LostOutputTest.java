@@ -2,6 +2,7 @@ package io.github.rollcall.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.elbpresence.ElbPresenceScene;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRun;

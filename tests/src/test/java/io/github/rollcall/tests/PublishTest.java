@@ -2,6 +2,7 @@ package io.github.rollcall.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.elbpresence.ElbPresenceScene;
 import io.github.rollcall.harness.Bundles;
 import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.Programs;

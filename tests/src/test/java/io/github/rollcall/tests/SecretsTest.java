@@ -4,6 +4,7 @@ import static io.github.rollcall.harness.AwsProxy.ALWAYS;
 import static io.github.rollcall.harness.AwsProxy.ANY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.elbpresence.ElbPresenceScene;
 import io.github.rollcall.harness.InProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.github.rollcall.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.elbpresence.ElbPresenceScene;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.ToolRunner;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
+import io.github.rollcall.elbpresence.ElbPresenceScene;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.harness.EtcdServer;

@@ -2,6 +2,7 @@ package io.github.rollcall.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.elbpresence.ElbPresenceScene;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.nio.file.Path;

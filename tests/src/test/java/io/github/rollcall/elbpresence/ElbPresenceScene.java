@@ -1,4 +1,4 @@
-package io.github.rollcall.tests;
+package io.github.rollcall.elbpresence;
 
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
@@ -14,18 +14,18 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.ec2.model.Instance;
 
 /** One instance, its metadata service, and AWS behind a proxy that breaks nothing unless it is told to. */
-abstract class ElbPresenceScene {
-    final Moto moto = Moto.shared();
-    final AwsProxy aws;
-    final String id;
-    final String privateIp;
-    final MetadataServer metadata;
+public abstract class ElbPresenceScene {
+    protected final Moto moto = Moto.shared();
+    protected final AwsProxy aws;
+    protected final String id;
+    protected final String privateIp;
+    protected final MetadataServer metadata;
     private final List<ToolRun> runs = new ArrayList<>();
 
     @TempDir
-    Path folder;
+    protected Path folder;
 
-    ElbPresenceScene() {
+    protected ElbPresenceScene() {
         aws = AwsProxy.before(moto);
         Instance instance = moto.instance();
         id = instance.instanceId();
@@ -34,41 +34,41 @@ abstract class ElbPresenceScene {
     }
 
     @AfterEach
-    void endWhatWasStarted() {
+    protected void endWhatWasStarted() {
         runs.forEach(ToolRun::close);
         aws.close();
         metadata.close();
     }
 
     /** In this process. */
-    InProcess elbPresence(String... args) {
+    protected InProcess elbPresence(String... args) {
         return InProcess.script("ElbPresence").aws(aws.url()).on(metadata).args(args);
     }
 
     /** In this process, started. */
-    InProcess.Run started(String... args) {
+    protected InProcess.Run started(String... args) {
         return closedAfterwards(elbPresence(args).start());
     }
 
     /** As a process of its own. */
-    ToolRunner process(String... args) {
+    protected ToolRunner process(String... args) {
         return ToolRunner.installed("elb-presence").aws(aws.url()).on(metadata).args(args);
     }
 
     /** As a process of its own, started. */
-    ToolRunner.Run startedProcess(String... args) {
+    protected ToolRunner.Run startedProcess(String... args) {
         return closedAfterwards(process(args).start());
     }
 
     /** Returns the processes of the tool's command, without the two shells that pass SIGKILL on. */
-    static List<ProcessHandle> commandOf(ToolRunner.Run run) {
+    protected static List<ProcessHandle> commandOf(ToolRunner.Run run) {
         return run.handle()
                 .descendants()
                 .filter(process -> !process.info().commandLine().orElse("").matches(".* rollcall-(sentinel|guard)"))
                 .toList();
     }
 
-    <R extends ToolRun> R closedAfterwards(R run) {
+    protected <R extends ToolRun> R closedAfterwards(R run) {
         runs.add(run);
         return run;
     }

@@ -1,4 +1,4 @@
-package io.github.rollcall.tests;
+package io.github.rollcall.elbpresence;
 
 import static io.github.rollcall.harness.AwsProxy.ALWAYS;
 import static io.github.rollcall.harness.AwsProxy.instanceHealth;

@@ -1,4 +1,4 @@
-package io.github.rollcall.tests;
+package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,7 @@ import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.EtcdLab.Way;
 import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.tests.EtcdWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

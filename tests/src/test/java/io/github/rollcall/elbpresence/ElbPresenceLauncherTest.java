@@ -1,9 +1,8 @@
-package io.github.rollcall.tests;
+package io.github.rollcall.elbpresence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.elbpresence.LaunchedServer;
 import io.github.rollcall.harness.Ports;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;

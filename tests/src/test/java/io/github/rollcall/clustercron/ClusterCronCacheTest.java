@@ -1,4 +1,4 @@
-package io.github.rollcall.tests;
+package io.github.rollcall.clustercron;
 
 import static io.github.rollcall.harness.AwsProxy.ALWAYS;
 import static io.github.rollcall.harness.AwsProxy.ANY;
@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.github.rollcall.clustercron.HealthCache;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;

@@ -1,4 +1,4 @@
-package io.github.rollcall.tests;
+package io.github.rollcall.clustercron;
 
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;

@@ -1,4 +1,4 @@
-package io.github.rollcall.tests;
+package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.tests.EtcdWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

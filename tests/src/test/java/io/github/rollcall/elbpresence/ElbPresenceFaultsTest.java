@@ -1,4 +1,4 @@
-package io.github.rollcall.tests;
+package io.github.rollcall.elbpresence;
 
 import static io.github.rollcall.harness.AwsProxy.ALWAYS;
 import static io.github.rollcall.harness.AwsProxy.ANY;
@@ -15,7 +15,6 @@ import static org.awaitility.Awaitility.await;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.ec2.InstanceMetadataClient;
-import io.github.rollcall.elbpresence.ElbPresenceService;
 import io.github.rollcall.elbpresence.targets.TimingOptions;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;

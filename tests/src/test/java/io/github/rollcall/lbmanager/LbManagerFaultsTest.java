@@ -1,4 +1,4 @@
-package io.github.rollcall.tests;
+package io.github.rollcall.lbmanager;
 
 import static io.github.rollcall.harness.AwsProxy.ALWAYS;
 import static org.assertj.core.api.Assertions.assertThat;

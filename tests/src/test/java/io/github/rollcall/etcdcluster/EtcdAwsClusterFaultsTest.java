@@ -1,4 +1,4 @@
-package io.github.rollcall.tests;
+package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

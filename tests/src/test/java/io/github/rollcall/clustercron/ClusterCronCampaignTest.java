@@ -1,4 +1,4 @@
-package io.github.rollcall.tests;
+package io.github.rollcall.clustercron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
