@@ -414,4 +414,15 @@ class CordonScriptsTest {
 
         assertThat(containers.registered()).containsExactly(new Member("i-9", 32769));
     }
+
+    @Test
+    void aRetiredMemberOfADeletedGroupStopsNeitherARollNorAList() {
+        Balancer blue = aws.targetGroup("blue").with("i-1", "i-9");
+        ends(0, world.run(rc -> rc.takeOut(rc.members("tg/blue").subList(0, 1), TIMEOUT)));
+        aws.delete(blue);
+        settle();
+
+        assertThat(ends(0, world.roll("tg/api", TIMEOUT, _ -> {}))).doesNotContain("warning");
+        ends(0, world.run(rc -> rc.whileOut(rc.registrations("i-1"), TIMEOUT, () -> {})));
+    }
 }

@@ -86,12 +86,12 @@ public final class MemberLists {
     }
 
     /** Returns the registrations that a search for a host has found, and all members that its cordons have recorded. */
-    List<Registration> of(InstanceCordons host, List<Row> rows) {
+    List<Entry> of(InstanceCordons host, List<Row> rows) {
         Map<Placement, Registration> members = new LinkedHashMap<>();
         rows.forEach(row -> members.put(row.placement(), row.registration()));
         recorded(host, _ -> true).forEach(one -> members.putIfAbsent(one, absent(one.balancer(), one)));
         return members.entrySet().stream()
-                .map(one -> entry(one.getValue(), one.getKey(), host).member())
+                .map(one -> entry(one.getValue(), one.getKey(), host))
                 .toList();
     }
 

@@ -209,11 +209,13 @@ public final class ScriptRegistrations {
      */
     public List<Registration> registrations(String instance, String vpc) {
         List<Registration> found =
-                registrations(instance, Optional.of(vpc).filter(id -> !id.isEmpty()), whileThrottled());
+                search(instance, Optional.of(vpc).filter(id -> !id.isEmpty()), whileThrottled()).stream()
+                        .map(Entry::member)
+                        .toList();
         return found.isEmpty() ? new NoRegistrations(instance, balancers.aws().region()) : found;
     }
 
-    private List<Registration> registrations(String instance, Optional<String> vpc, Retry retry) {
+    private List<Entry> search(String instance, Optional<String> vpc, Retry retry) {
         String address = IpAddress.canonical(instance);
         if (address == null) {
             InstanceCordons host = retry.get(() -> store().hostOf(checkedId(instance), Optional.empty()));
@@ -223,7 +225,7 @@ public final class ScriptRegistrations {
         InstanceCordons standIn = store().standIn(address, where);
         List<Row> rows = balancers.search(standIn.instance(), retry);
         return lists.of(cordonsIfReadable().owning(address, where).findFirst().orElse(standIn), rows).stream()
-                .filter(member -> member.id().equals(address))
+                .filter(entry -> entry.member().id().equals(address))
                 .toList();
     }
 
@@ -251,7 +253,10 @@ public final class ScriptRegistrations {
         Set<Integer> ports = members.stream().map(portsOf).flatMap(Set::stream).collect(Collectors.toSet());
         Optional<String> vpc =
                 retry.get(() -> balancers.named(first.balancer())).vpc();
-        Stream<Registration> others = registrations(first.id(), vpc, retry).stream()
+        Stream<Registration> others = search(first.id(), vpc, retry).stream()
+                .filter(entry -> entry.standing() != MemberLists.Standing.CORDONED
+                        || entry.member().state() != State.ABSENT)
+                .map(Entry::member)
                 .filter(one -> one.port() == null
                         ? !Collections.disjoint(portsOf.apply(one), ports)
                         : ports.contains(one.port()));
@@ -276,7 +281,12 @@ public final class ScriptRegistrations {
     /** Looks up the load balancers and the hosts of a list. A lookup that fails is noted in the call, and its members are omitted. */
     private Map<InstanceCordons, List<ChangedMember>> byHost(
             List<Registration> members, Call call, BiFunction<Registration, Place, InstanceCordons> hostOf, Was least) {
-        Map<String, Place> places = call.named(members.stream().map(Registration::balancer));
+        Map<Boolean, List<Registration>> byOrigin =
+                members.stream().collect(Collectors.partitioningBy(one -> one.state() == State.ABSENT));
+        var _ = call.named(byOrigin.getOrDefault(false, List.of()).stream().map(Registration::balancer));
+        // An absent member comes from a cordon, which can outlive its load balancer.
+        Map<String, Place> places =
+                call.recorded(byOrigin.getOrDefault(true, List.of()).stream().map(Registration::balancer));
         Map<String, InstanceCordons> hosts = new HashMap<>();
         Map<InstanceCordons, List<ChangedMember>> byHost = new LinkedHashMap<>();
         for (Registration given : members) {
