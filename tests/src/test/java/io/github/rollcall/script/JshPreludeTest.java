@@ -9,6 +9,7 @@ import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,18 @@ class JshPreludeTest {
         String expected = "1c2.5ab\nx\ntrue\n[1]\ncd\nhosts 7\n1,5\nFROM STDIN\n2\n";
 
         assertThat(output()).isEqualTo(expected);
+    }
+
+    @Test
+    void aNameIsFoundAfterAnyCharacterAndInAUnicodeEscape() throws IOException {
+        for (String line : List.of("/**/print(args.length)", "if (true)\nprint\n(0)", "pr\\u0069nt(0)")) {
+            Path script = Files.writeString(folder.resolve("name.jsh"), "{" + line + ";}\n");
+
+            InProcess.Run run =
+                    InProcess.script("Shell").args(script.toString()).run();
+
+            assertThat(run.out()).as("%s", run).isEqualTo("0");
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.github.rollcall.script.internal.shell;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,19 +38,45 @@ final class Prelude {
 
     private Prelude() {}
 
+    /** Returns the snippets of an interactive shell. */
     static List<String> snippets() {
+        return snippets(METHODS);
+    }
+
+    /** Returns the snippets of a script. Each declaration takes a run of the compiler, so those that it never names are omitted. */
+    static List<String> snippets(String script, List<String> arguments) {
+        List<String> snippets = snippets(
+                METHODS.stream().filter(method -> names(script, nameOf(method))).toList());
+        if (names(script, "args")) {
+            snippets.add(arguments(arguments));
+        }
+        return snippets;
+    }
+
+    private static List<String> snippets(List<String> methods) {
         List<String> snippets = new ArrayList<>();
         // JShell imports this module by default.
         snippets.add("import module java.base;");
         PACKAGES.forEach(name -> snippets.add("import " + name + ".*;"));
         snippets.add("import io.github.rollcall.tool.RollcallException;");
-        snippets.addAll(METHODS);
+        snippets.addAll(methods);
         snippets.add("Rollcall rc = Rollcall.open();");
         return snippets;
     }
 
+    private static String nameOf(String method) {
+        return method.substring(method.indexOf(' ') + 1, method.indexOf('('));
+    }
+
+    /** Returns true if the script may use this name. A name after a dot is a member, and a Unicode escape can spell any name. */
+    private static boolean names(String script, String name) {
+        return Pattern.compile("(?<![\\w.])" + name + "(?!\\w)|\\\\u")
+                .matcher(script)
+                .find();
+    }
+
     /** Returns the declaration of {@code args}. Each argument stays text, whichever characters it contains. */
-    static String arguments(List<String> arguments) {
+    private static String arguments(List<String> arguments) {
         return arguments.stream().map(Prelude::literal).collect(Collectors.joining(", ", "String[] args = {", "};"));
     }
 

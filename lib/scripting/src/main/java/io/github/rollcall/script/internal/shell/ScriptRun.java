@@ -51,8 +51,7 @@ public final class ScriptRun implements AutoCloseable {
     public static int run(String name, String script, List<String> arguments) {
         try (ScriptRun run = new ScriptRun(script)) {
             List<ScriptReader.Part> parts = ScriptReader.read(name, script, run.shell.sourceCodeAnalysis());
-            Prelude.snippets().forEach(snippet -> run.evaluate(name, snippet));
-            run.evaluate(name, Prelude.arguments(arguments));
+            Prelude.snippets(script, arguments).forEach(snippet -> run.evaluate(name, snippet));
             for (ScriptReader.Part part : parts) {
                 switch (part) {
                     case ScriptReader.Code code -> run.evaluate(code.place(), code.source());
