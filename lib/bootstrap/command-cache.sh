@@ -25,12 +25,18 @@ where_remembered() {
 
 # Sets command to the remembered answer, unless it is of something else, or a jar of it is gone.
 recall() {
-  local jar of jars_of_tool
+  local jar of tool_jars
   [ -r "$remembered" ] && { read -r of && read -r command; } <"$remembered" && [ "$of" = "$known" ] || return 1
-  jars_of_tool=${command##*-classpath }
-  while read -r -d : jar; do
+  read_tool_jars
+  for jar in "${tool_jars[@]}"; do
     [ -s "$jar" ] && [ -r "$jar" ] || return 1
-  done <<<"${jars_of_tool% *}:"
+  done
+}
+
+# Sets tool_jars to the class path of command. Removing the longest prefix instead would take bash quadratic time.
+read_tool_jars() {
+  local path=${command#* -classpath }
+  IFS=: read -r -a tool_jars <<<"${path% *}"
 }
 
 # Keeps command for the next start, unless something was changed while JBang made it. Nothing is lost where it cannot be written.
