@@ -21,9 +21,11 @@
 //DEPS org.awaitility:awaitility:4.4.1
 //SOURCES ../src/main/java/io/github/rollcall/harness/*.java
 
+import io.github.rollcall.harness.BenchParts;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Measurements;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.PlainJbang;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRunner;
@@ -45,6 +47,14 @@ class ClusterCronBench {
     private static final String ELB_WITH_JSH = "elb: ./jbang shell with a .jsh script of one line";
     private static final String S3_SLOT = "S3 slot: " + ToolRunner.bundleRow("clustercron");
     private static final String S3_SLOT_WITH_BOTO3 = "S3 slot: python3 and boto3";
+    private static final List<String> WITH_ROUND_TRIP = List.of(
+            ELB,
+            ELB_WITH_BOTO3,
+            ELB_WITH_PLAIN_JBANG,
+            PlainJbang.EMPTY_SCRIPT,
+            ELB_WITH_JSH,
+            S3_SLOT,
+            S3_SLOT_WITH_BOTO3);
 
     private static final String AWS_ELB =
             "[ \"$(aws elb describe-instance-health --load-balancer-name \"$1\" --output text --query"
@@ -86,7 +96,9 @@ class ClusterCronBench {
             sys.exit(code)
             """;
 
+    /** Runs the parts that {@code ROLLCALL_BENCH_PARTS} names: elb and slots by default. */
     public static void main(String... args) throws Exception {
+        List<String> parts = BenchParts.selected(System.getenv(), List.of("elb", "slots"));
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 3;
         Measurements measured = new Measurements();
         try (Moto moto = Moto.start();
@@ -108,8 +120,9 @@ class ClusterCronBench {
                     String job = "run" + run + "-" + roundTrip.toMillis() + "-";
                     Map<String, ToolRunner> all = contestants(id, web, job, secureEtcd);
                     all.putAll(inGroup(worker, job));
+                    all.keySet().removeIf(who -> !parts.contains(who.contains("slot") ? "slots" : "elb"));
                     if (!roundTrip.isZero()) {
-                        all.keySet().retainAll(List.of(ELB, ELB_WITH_BOTO3, S3_SLOT, S3_SLOT_WITH_BOTO3));
+                        all.keySet().retainAll(WITH_ROUND_TRIP);
                     }
                     measure(run < 0 ? new Measurements() : measured, all, aws, etcd);
                 }
@@ -125,7 +138,8 @@ class ClusterCronBench {
         ToolRunner.ways("clustercron")
                 .forEach((name, tool) -> map.put("elb: " + name, tool.args("--instance-id", id, "elb", web)));
         if (System.getenv("ROLLCALL_BENCH_FULL") != null) {
-            map.put(ELB_WITH_PLAIN_JBANG, plainJbang().args("--instance-id", id, "elb", web));
+            map.put(ELB_WITH_PLAIN_JBANG, PlainJbang.tool("clustercron").args("--instance-id", id, "elb", web));
+            map.put(PlainJbang.EMPTY_SCRIPT, PlainJbang.emptyScript());
             map.put(ELB_WITH_JSH, ToolRunner.tool("shell").args(oneLineScript().toString(), "elb/" + web));
         }
         if (isThere("aws")) {
@@ -149,16 +163,6 @@ class ClusterCronBench {
             map.put("slot: etcdctl lock true", ToolRunner.command(etcdctl(), "lock", job, "true"));
         }
         return map;
-    }
-
-    /** Starts clustercron as JBang's own launcher does: it runs the command that JBang prints. */
-    private static ToolRunner plainJbang() {
-        String launcher =
-                "out=$(\"$JAVA_HOME/bin/java\" -cp \"$0/*\" dev.jbang.Main \"$@\"); [ $? = 255 ] && eval \"exec $out\"";
-        return ToolRunner.command(
-                        "bash", "-c", launcher, ToolRunner.jbangsOwnJars().toString())
-                .args("clustercron@" + ToolRunner.root().resolve("jbang-catalog.json"))
-                .env("JBANG_NO_VERSION_CHECK", "true");
     }
 
     private static Path oneLineScript() {
@@ -197,6 +201,9 @@ class ClusterCronBench {
             if (all.containsKey(route)) {
                 into.addRatio(aws.row(route), "relative to bundle", aws.row(ELB));
             }
+        }
+        if (all.containsKey(ELB_WITH_PLAIN_JBANG)) {
+            into.addRatio(aws.row(ELB_WITH_PLAIN_JBANG), "relative to empty", aws.row(PlainJbang.EMPTY_SCRIPT));
         }
         for (String python : List.of(ELB_WITH_BOTO3, S3_SLOT_WITH_BOTO3)) {
             String work = python.substring(0, python.indexOf(':'));

@@ -257,7 +257,7 @@ class ElbPresenceBench {
         }
     }
 
-    /** Compares a registration that exits with the same call from boto3, also with a round trip. */
+    /** Compares a registration that exits, including its read of the cordon, with one call from boto3, also with a round trip. */
     private static Measurements registrations(TlsFront aws, Moto moto, String id, int runs) {
         Measurements measured = new Measurements();
         String ours = ToolRunner.bundleRow("elb-presence");

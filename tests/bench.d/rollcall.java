@@ -1,6 +1,5 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //DESCRIPTION rollcall status beside a boto3 script, and in a region with 1,000 target groups.
-// awscli.
 //JAVA 25+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
@@ -24,6 +23,7 @@
 
 import io.github.rollcall.harness.BenchParts;
 import io.github.rollcall.harness.Measurements;
+import io.github.rollcall.harness.PlainJbang;
 import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.aws.Balancer;
@@ -36,6 +36,7 @@ import java.util.Map;
 
 class StatusBench {
     private static final String BOTO3 = "python3 and boto3";
+    private static final String PLAIN_JBANG = "rollcall, plain JBang";
 
     /** This script makes the same requests as the command, one after another. */
     private static final String BOTO3_STATUS = """
@@ -70,6 +71,10 @@ class StatusBench {
         contestants.put(
                 BOTO3, ToolRunner.command("python3", "-c", BOTO3_STATUS).env("AWS_DEFAULT_REGION", StrictAws.REGION));
         ways.forEach((name, tool) -> contestants.put(name, status(tool)));
+        if (System.getenv("ROLLCALL_BENCH_FULL") != null) {
+            contestants.put(PLAIN_JBANG, status(PlainJbang.tool("rollcall")));
+            contestants.put(PlainJbang.EMPTY_SCRIPT, PlainJbang.emptyScript());
+        }
         Measurements measured = new Measurements();
         // One run fits into the burst that AWS allows, but several runs in a row do not.
         try (StrictAws aws = region(30, 10, 0).withoutLimits();
@@ -79,6 +84,9 @@ class StatusBench {
                 Measurements into = run < 0 ? new Measurements() : measured;
                 contestants.forEach((name, command) -> into.addRun(name, command, front));
                 ways.keySet().forEach(name -> into.addRatio(front.row(name), "relative to boto3", front.row(BOTO3)));
+                if (contestants.containsKey(PLAIN_JBANG)) {
+                    into.addRatio(front.row(PLAIN_JBANG), "relative to empty", front.row(PlainJbang.EMPTY_SCRIPT));
+                }
             }
         }
         return measured;
