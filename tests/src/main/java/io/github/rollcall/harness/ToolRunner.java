@@ -86,6 +86,9 @@ public final class ToolRunner implements ToolCommand {
     /** A tool by its alias, with nothing listening where AWS and the metadata service would be. */
     public static ToolRunner tool(String alias) {
         built();
+        if (alias.equals("shell") || alias.endsWith(".jsh")) {
+            TrainedShell.require();
+        }
         return command(ROOT.resolve("jbang").toString(), alias);
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
  * <ul>
  *   <li>One merged jar, compact object headers, or smaller stacks: The gain is a few percent at most.
  *   <li>A linked runtime for installed commands: The gain is small, and the copy does not get the JDK's security updates.
- *   <li>JBang's own class archive ({@code //CDS}): Its first run prints a line for each class that it cannot archive.
+ *   <li>JBang's own class archive ({@code //CDS}): The tool's own JVM writes it at exit, and exits with 1 if that fails.
  *   <li>Disabling bytecode verification instead of converting picocli: It gains less and is unsafe.
  *   <li>Parsing only the needed certificates of the trust store: It would replace the JDK's verification with our own, to save
  *       time on the second thread only.

@@ -11,6 +11,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -77,6 +78,7 @@ final class TrainingProcess {
      * @throws IOException if the JVM exits with an unexpected code
      */
     void run(JavaCommand command, List<String> runs) throws IOException, InterruptedException {
+        Files.writeString(scratch.resolve(TrainingPlan.SCRIPT_FILE), Folders.resource(TrainingPlan.SCRIPT_FILE));
         Optional<Process> etcd = Optional.empty();
         try (CannedAnswers answers = new CannedAnswers();
                 CannedAnswers aws = tls.isPresent() ? CannedAnswers.withTls(tls.get()) : new CannedAnswers();

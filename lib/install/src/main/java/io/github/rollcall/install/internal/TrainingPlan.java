@@ -31,6 +31,9 @@ public record TrainingPlan(List<String> usual, List<String> seldom) {
     public static final String CERTIFICATE_FILE = "certificate.pem";
     public static final String KEY_FILE = "key.pem";
 
+    /** The resource that the shell runs. It is copied into the training's working directory. */
+    public static final String SCRIPT_FILE = "training.jsh";
+
     /** The keys in the stand-in for etcd. The canned load balancers have the first instance, but not the second. */
     public static final List<String> KEYS = List.of(
             "/lbManager/elb/us-east-1/web/multiple/i-0a0a0a0a0a0a0a0a0",
@@ -106,8 +109,12 @@ public record TrainingPlan(List<String> usual, List<String> seldom) {
                         List.of(
                                 "status --store s3://bucket --backup-url s3://bucket" + etcd + aws,
                                 "status --store etcd" + secureEtcd + aws,
+                                "take-out --dry-run" + aws + " i-0a0a0a0a0a0a0a0a0",
+                                "put-back --dry-run" + aws + " i-0a0a0a0a0a0a0a0a0",
+                                "roll --dry-run" + aws + " tg/api -- /bin/true",
                                 "--version"));
             case "etcd-presence" -> usually("--all --docker-host tcp://" + ANSWERS + secureEtcd + http);
+            case "shell" -> usually(SCRIPT_FILE + " " + AWS);
             default -> usually("--version");
         };
     }
