@@ -79,7 +79,7 @@ class AcceptanceRunTest {
                 .contains("commit abc1234, region us-east-1");
         assertThat(output.toString().lines())
                 .filteredOn(line -> line.contains("| holds |"))
-                .hasSize(8);
+                .hasSize(9);
         assertThat(aws.bodies("CreateStack"))
                 .singleElement()
                 .asString()

@@ -22,7 +22,7 @@ final class DeregistrationCycles {
     private static final Duration DEREGISTRATION_DELAY = Duration.ofMinutes(5);
 
     /** A longer gap between two reads or two responses could hide a violation, so its cycle is repeated. */
-    private static final Duration LONGEST_GAP = Duration.ofSeconds(5);
+    static final Duration LONGEST_GAP = Duration.ofSeconds(5);
 
     private final MeasuredFleet fleet;
     private final AcceptanceTable table;
@@ -128,7 +128,7 @@ final class DeregistrationCycles {
                         "only " + completeCycles + " of " + CYCLES + " cycles were complete"));
     }
 
-    private static Result atMost(Duration limit, String event, List<Duration> times) {
+    static Result atMost(Duration limit, String event, List<Duration> times) {
         return Result.of(
                 times.stream().allMatch(time -> time.compareTo(limit) <= 0), event + " after " + seconds(times));
     }

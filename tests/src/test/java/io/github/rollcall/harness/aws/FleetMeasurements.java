@@ -73,6 +73,10 @@ final class FleetMeasurements {
                 "row 8: terminating an instance with a hook, about 7 minutes",
                 () -> new HookTrial(fleet, table).measure(ids.get(2)),
                 FleetRow.HOOK);
+        step(
+                "row 9: creating and deleting a tag, about 3 minutes",
+                () -> table.put(FleetRow.TAG_LAG.text, new TagLagTrial(fleet).measure(ids.get(3))),
+                FleetRow.TAG_LAG);
     }
 
     /** Returns the IDs of the instances when the group checks their health, but replaces none. */

@@ -34,12 +34,14 @@ class FleetMeasurementsTest {
 
     @Test
     void everyRowHoldsIfAwsBehavesAsAssumed() {
-        assertRows("++++++++");
+        assertRows("+++++++++");
 
         assertThat(value(FleetRow.READ_LAG)).isEqualTo("last stale read after " + "3.5, ".repeat(9) + "3.5 s");
         assertThat(value(FleetRow.RETURN)).endsWith("states: draining, initial, healthy");
         assertThat(standIn.group.suspendedProcesses()).containsExactly("ReplaceUnhealthy");
         assertThat(standIn.group.hooks).isEmpty();
+        assertThat(value(FleetRow.TAG_LAG)).isEqualTo("last stale read after " + "3.5, ".repeat(5) + "3.5 s");
+        assertThat(standIn.aws.instance(StandInFleet.IDS.get(3)).tags()).isEmpty();
         assertThat(standIn.aws.calls(StrictAws.ANY))
                 .noneMatch(call -> call.error().equals("Throttling"));
     }
@@ -48,32 +50,32 @@ class FleetMeasurementsTest {
     void aStaleReadCountsEvenAfterAFreshOne() {
         standIn.aws.lag(Duration.ZERO, Duration.ofSeconds(12));
 
-        assertRows("-+++++++");
+        assertRows("-+++++++-");
     }
 
     @Test
     void requestsThatOutlastASoftDrainDiffer() {
         standIn.routingLag = Duration.ofSeconds(40);
 
-        assertRows("+-+-++++");
+        assertRows("+-+-+++++");
     }
 
     @Test
     void anIgnoredRegistrationDiffersAndTheLaterRowsMeetTheDeadline() {
         standIn.targets.ignoringDrainingInstances();
 
-        assertRows("??-+++++");
+        assertRows("??-++++++");
     }
 
     @Test
     void aRestartIsNotMeasuredIfItsControlLosesNothing() {
         standIn.network = reply -> reply instanceof FleetAccess.Rejected ? new FleetAccess.Served("i-0e") : reply;
 
-        assertRows("+++?++++");
+        assertRows("+++?+++++");
     }
 
     @ParameterizedTest
-    @CsvSource({"DRAINING, ++++--++", "INITIAL, ++++--++", "ABSENT, +++++-++"})
+    @CsvSource({"DRAINING, ++++--+++", "INITIAL, ++++--+++", "ABSENT, +++++-+++"})
     void aGroupThatMarksAnotherStateDiffers(Balancer.State state, String expected) {
         standIn.group.marksUnhealthyOn(Balancer.State.UNHEALTHY, state);
 
@@ -84,7 +86,7 @@ class FleetMeasurementsTest {
     void aGroupThatMarksNothingProvesNothing() {
         standIn.group.marksUnhealthyOn();
 
-        assertRows("++++??-+");
+        assertRows("++++??-++");
     }
 
     @Test
@@ -95,7 +97,7 @@ class FleetMeasurementsTest {
             }
         });
 
-        assertRows("+++++++-");
+        assertRows("+++++++-+");
     }
 
     @Test
@@ -108,7 +110,7 @@ class FleetMeasurementsTest {
             }
         });
 
-        assertRows("+++++++-");
+        assertRows("+++++++-+");
         assertThat(value(FleetRow.HOOK)).endsWith("before the end of the drain");
     }
 
@@ -116,8 +118,9 @@ class FleetMeasurementsTest {
     void deniedActionsAreReportedAndDoNotStopLaterRows() {
         faults.put("cycle 3 ", () -> standIn.aws.fail("RegisterTargets", "AccessDenied", 1));
         standIn.aws.deny("CompleteLifecycleAction");
+        standIn.aws.deny("CreateTags");
 
-        assertRows("???+?++?");
+        assertRows("???+?++??");
         assertThat(value(FleetRow.READ_LAG)).contains("3.5, 3.5, 3.5 s", "not authorized to perform RegisterTargets");
         assertThat(value(FleetRow.HOOK)).contains("not authorized to perform CompleteLifecycleAction");
     }
@@ -128,7 +131,7 @@ class FleetMeasurementsTest {
         standIn.network =
                 reply -> standIn.simulation.elapsed().toSeconds() % 30 < 10 ? new FleetAccess.Lost("timed out") : reply;
 
-        assertRows("????++++");
+        assertRows("????+++++");
     }
 
     @Test
@@ -136,7 +139,7 @@ class FleetMeasurementsTest {
     void healthThatCannotBeReadIsNotHealthy() {
         faults.put("cycle 2 ", () -> standIn.aws.throttle("DescribeAutoScalingGroups", Duration.ofMinutes(8)));
 
-        assertRows("++++?+++");
+        assertRows("++++?++++");
     }
 
     @Test
@@ -144,7 +147,7 @@ class FleetMeasurementsTest {
     void nothingIsMeasuredAfterTheDeadline() {
         faults.put("row 6:", () -> standIn.deadline = standIn.timeline.instant().plusSeconds(60));
 
-        assertRows("++++????");
+        assertRows("++++?????");
         assertThat(value(FleetRow.HOOK)).isEqualTo("the stack's deadline has passed");
     }
 

@@ -13,7 +13,8 @@ enum FleetRow {
     IGNORES_UNUSED("6. ELB health checks ignore `unused`."),
     HEALTH_CONTROL("7. ELB health checks mark an `unhealthy` target within 10 minutes."),
     /** AWS drains an attached target group before it starts the hook, so this does not show that elb-presence waits. */
-    HOOK("8. elb-presence completes the termination hook of an instance that AWS has drained.");
+    HOOK("8. elb-presence completes the termination hook of an instance that AWS has drained."),
+    TAG_LAG("9. Reads show a new or deleted tag within 10 s.");
 
     final String text;
 

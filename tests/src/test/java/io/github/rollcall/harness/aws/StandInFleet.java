@@ -11,8 +11,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.core.SdkRequest;
+import software.amazon.awssdk.core.SdkResponse;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.ec2.Ec2Client;
+import software.amazon.awssdk.services.ec2.model.CreateTagsRequest;
+import software.amazon.awssdk.services.ec2.model.CreateTagsResponse;
+import software.amazon.awssdk.services.ec2.model.DeleteTagsRequest;
+import software.amazon.awssdk.services.ec2.model.DeleteTagsResponse;
+import software.amazon.awssdk.services.ec2.model.DescribeInstancesRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeInstancesResponse;
 import software.amazon.awssdk.services.ec2.model.ModifyInstanceAttributeRequest;
 import software.amazon.awssdk.services.ec2.model.ModifyInstanceAttributeResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
@@ -61,6 +69,21 @@ final class StandInFleet implements FleetAccess, AutoCloseable {
     public Ec2Client ec2() {
         return new Ec2Client() {
             @Override
+            public CreateTagsResponse createTags(CreateTagsRequest request) {
+                return (CreateTagsResponse) callEc2(request);
+            }
+
+            @Override
+            public DeleteTagsResponse deleteTags(DeleteTagsRequest request) {
+                return (DeleteTagsResponse) callEc2(request);
+            }
+
+            @Override
+            public DescribeInstancesResponse describeInstances(DescribeInstancesRequest request) {
+                return (DescribeInstancesResponse) callEc2(request);
+            }
+
+            @Override
             public ModifyInstanceAttributeResponse modifyInstanceAttribute(ModifyInstanceAttributeRequest request) {
                 if (request.groups().equals(List.of(stack().closedSecurityGroup()))) {
                     simulation.after(Duration.ofMinutes(1), () -> targets.failHealthChecks(request.instanceId()));
@@ -76,6 +99,10 @@ final class StandInFleet implements FleetAccess, AutoCloseable {
             @Override
             public void close() {}
         };
+    }
+
+    private SdkResponse callEc2(SdkRequest request) {
+        return aws.handle(aws.ec2(), "test", request);
     }
 
     @Override
