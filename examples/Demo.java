@@ -21,6 +21,7 @@
 //SOURCES demo/Fleet.java
 //SOURCES demo/Lab.java
 //SOURCES demo/Node.java
+//SOURCES demo/OperatorParts.java
 //SOURCES demo/Page.java
 //SOURCES demo/RegistryParts.java
 //SOURCES demo/WebParts.java
@@ -108,7 +109,8 @@ class Demo extends Tool {
                 .row("elb-presence", "A node leaves its load balancers on a Spot notice.")
                 .row("etcd-aws-cluster", "The group forms an etcd cluster and survives a total loss.")
                 .row("etcd-presence", "The ports of running containers are in etcd.")
-                .row("lbmanager", "Load balancers follow keys in etcd."));
+                .row("lbmanager", "Load balancers follow keys in etcd.")
+                .row("rollcall", "An operator finds two problems, and keeps a node out."));
         Lab.Started started = lab.start();
         Fleet fleet = started.fleet();
         ClusterParts cluster = new ClusterParts(page, commands, fleet, lab.jbang());
@@ -146,6 +148,10 @@ class Demo extends Tool {
             if (!stay) {
                 registry.stopManager();
             }
+        });
+        part("rollcall: an operator sees and changes the fleet", Optional.empty(), () -> {
+            lab.awaitTool("rollcall");
+            new OperatorParts(page, commands, fleet, lab.jbang()).findFaultsAndKeepOut();
         });
 
         page.heading("Next steps");

@@ -46,6 +46,11 @@ final class Fleet {
                         .toList());
     }
 
+    /** Puts a target group behind a new Application Load Balancer. */
+    void addListener(String targetGroup) {
+        moto.listener(targetGroup);
+    }
+
     /** Adds an empty S3 bucket, and returns its name. */
     String addBucket(String name) {
         try (S3Client s3 = moto.client(S3Client.builder().forcePathStyle(true))) {
@@ -68,8 +73,34 @@ final class Fleet {
         environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString());
         environment.put("ETCD_DATA_DIR", lab.resolve(name).toString());
         Node node = new Node(name, id, address, metadata, environment);
+        moto.ec2.createTags(r -> r.resources(id).tags(tag -> tag.key("Name").value(nameTag(node))));
         nodes.add(node);
         return node;
+    }
+
+    /** Returns the value of a node's tag {@code Name}. */
+    static String nameTag(Node node) {
+        return "node-" + node.name();
+    }
+
+    /** Returns an operator's computer. It has no metadata service, and does not read the state files of the real user. */
+    Node laptop() {
+        Map<String, String> environment = Map.of(
+                "AWS_EC2_METADATA_DISABLED",
+                "true",
+                "XDG_STATE_HOME",
+                lab.resolve("laptop").toString());
+        return new Node("laptop", "", "", null, environment);
+    }
+
+    /** Runs an action while EC2 reports a node as stopped. The node's processes keep running. */
+    void whileStopped(Node node, Runnable action) {
+        moto.ec2.stopInstances(r -> r.instanceIds(node.id()));
+        try {
+            action.run();
+        } finally {
+            moto.ec2.startInstances(r -> r.instanceIds(node.id()));
+        }
     }
 
     /** The nodes by id, as clustercron chooses the master. */

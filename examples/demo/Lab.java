@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class Lab {
     /** The tools are built in the order in which the demo shows them. */
     private static final List<String> TOOLS =
-            List.of("clustercron", "elb-presence", "etcd-aws-cluster", "etcd-presence", "lbmanager");
+            List.of("clustercron", "elb-presence", "etcd-aws-cluster", "etcd-presence", "lbmanager", "rollcall");
 
     /**
      * The result of the start.

@@ -162,6 +162,26 @@ public final class Moto implements AutoCloseable {
                 r -> r.name(name).protocol("HTTP").port(8080).vpcId(vpc).targetType(type));
     }
 
+    /** Puts a target group behind a new Application Load Balancer of the same name. */
+    public void listener(String targetGroup) {
+        List<String> subnets = ec2
+                .describeSubnets(
+                        r -> r.filters(filter -> filter.name("default-for-az").values("true")))
+                .subnets()
+                .stream()
+                .map(subnet -> subnet.subnetId())
+                .limit(2)
+                .toList();
+        String front = elbv2.createLoadBalancer(r -> r.name(targetGroup).subnets(subnets))
+                .loadBalancers()
+                .get(0)
+                .loadBalancerArn();
+        elbv2.createListener(r -> r.loadBalancerArn(front)
+                .protocol("HTTP")
+                .port(80)
+                .defaultActions(action -> action.type("forward").targetGroupArn(arn(targetGroup))));
+    }
+
     /** Makes an Auto Scaling group whose instances have addresses of {@code 127.octet.1.0/24}, and so are this machine. */
     public void loopbackGroup(String name, int octet, int desired) {
         String network = "127." + octet + ".";

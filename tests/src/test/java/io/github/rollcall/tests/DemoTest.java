@@ -49,7 +49,8 @@ class DemoTest {
                 "etcd-aws-cluster", ToolRunner.withoutJbang("EtcdAwsCluster"),
                 "elb-presence", ToolRunner.installed("elb-presence"),
                 "clustercron", ToolRunner.installed("clustercron"),
-                "lbmanager", ToolRunner.withoutJbang("LbManager"));
+                "lbmanager", ToolRunner.withoutJbang("LbManager"),
+                "rollcall", ToolRunner.withoutJbang("RollcallCommand"));
         for (Map.Entry<String, ToolRunner> tool : tools.entrySet()) {
             String command = "'" + String.join("' '", tool.getValue().words()) + "'";
             String script = "#!/bin/sh\n" + PATIENT_START + "exec " + command + " \"$@\"\n";
@@ -109,7 +110,6 @@ class DemoTest {
         assertThat(shown("etcd-aws-cluster: "))
                 .contains(members)
                 .contains("verdict new", "verdict eject", "verdict join", "restore done");
-        assertThat(withoutVaryingValues(demo.out())).containsSubsequence(linesInTheReadme());
 
         awaitPart(5);
         if (demo.out().contains("Docker                   not available")) {
@@ -132,6 +132,15 @@ class DemoTest {
         assertThat(aws.members("shop")).hasSize(1).allMatch(members::contains);
         assertThat(etcd.all("/lbManager/elb/")).hasSize(1);
         assertThat(shown("lbmanager: ")).contains("shop");
+
+        awaitPart(demo.out().split(WAITING, -1).length);
+        String[] operator = shown("rollcall: ").split("The node stays out|Any colleague", -1);
+        assertThat(operator[0])
+                .containsPattern("tg/site:8080 +node-. \\(" + members.get(2) + "\\) .*stopped")
+                .containsPattern("job cleanup +node-. \\(" + members.get(0) + "\\) +failed");
+        assertThat(operator[1]).contains("bad disk").containsPattern("(?m)" + members.get(0) + " .* -$");
+        assertThat(operator[2]).contains("is back").containsPattern("(?m)" + members.get(0) + " .* registered$");
+        assertThat(withoutVaryingValues(demo.out())).containsSubsequence(linesInTheReadme());
 
         List<ProcessHandle> started = demo.handle().descendants().toList();
         assertThat(started).isNotEmpty();
