@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.install.Publisher;
@@ -118,6 +119,15 @@ abstract class BootScene {
                         .exit())
                 .isZero();
         guest.bind(jars, "/opt/jars").bind(ToolRunner.NEWEST_JDK, "/opt/jdk");
+    }
+
+    /** Writes the command {@code rollcall} from this build into a folder of this machine. It uses this endpoint for AWS. */
+    static void provideRollcall(Path bin, URI endpoint) throws IOException {
+        String tool =
+                String.join("' '", ToolRunner.withoutJbang("RollcallCommand").words());
+        Programs.write(
+                Files.createDirectories(bin).resolve("rollcall"),
+                "#!/bin/sh\nAWS_ENDPOINT_URL=" + endpoint + " exec '" + tool + "' \"$@\"\n");
     }
 
     /** Gives a guest the scripts that the shipped units call. */

@@ -2,26 +2,18 @@ package io.github.rollcall.install.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.ec2.InstanceMetadataClient;
-import io.github.rollcall.harness.Cordons;
 import io.github.rollcall.harness.MetadataServer;
-import io.github.rollcall.harness.Moto;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
-/**
- * Keeps an instance out and brings it back under systemd. A unit maintains one of its registrations, and nothing maintains the other three.
- * The test writes and deletes the cordon in place of the command {@code rollcall}, which has its own tests.
- */
+/** Keeps an instance out and brings it back under systemd. A unit maintains one of its registrations, and nothing maintains the other three. */
 class KeepOutRunbookTest extends RunbookScene {
     private static final String UNIT = "elb-presence@app";
+    private static final String REASON = "repair";
 
     private String id;
     private String address;
@@ -42,6 +34,7 @@ class KeepOutRunbookTest extends RunbookScene {
                 .get(0)
                 .autoScalingGroupName();
         createLoadBalancers();
+        provideRollcall(workstation(), aws.url());
         metadata = metadata(id, address).targetState("InService");
         guest = boot(guest(metadata, address), "elb-presence", "ElbPresence");
         guest.sh("echo ELB_NAME=web > /etc/default/elb-presence-app; systemctl enable --now " + UNIT);
@@ -52,24 +45,21 @@ class KeepOutRunbookTest extends RunbookScene {
 
     @Test
     void withACordon() throws IOException {
-        takeOut();
+        takeOut(out.next("rollcall take-out"));
 
         guest.sh("systemctl restart app; systemctl start " + UNIT);
         assertThat(guest.run("systemctl show --value -p StatusText " + UNIT).out())
-                .contains(Cordons.ofInstance().describe());
-        assertThat(guest.run("cat /var/lib/elb-presence-app/.cordons").out()).contains(Cordons.REASON);
+                .contains("cordoned by", REASON);
+        assertThat(guest.run("cat /var/lib/elb-presence-app/.cordons").out()).contains(REASON);
         assertThat(registrations()).isEmpty();
 
         endTheCordon();
-        guest.eventually("the unit is back", () -> moto.members("web").contains(id));
+        assertThat(registrations()).hasSize(4);
         guest.eventually(
                 "the unit's status is current",
                 () -> guest.run("systemctl show --value -p StatusText " + UNIT)
                         .out()
                         .equals("present in elb/web\n"));
-        assertThat(registrations())
-                .as("the unit restores only its own registration")
-                .containsExactly(id);
     }
 
     @Test
@@ -88,45 +78,35 @@ class KeepOutRunbookTest extends RunbookScene {
         assertThat(replacements).hasSize(1);
         onWorkstation(back.with("REPLACEMENT", replacements.get(0)).next("aws autoscaling terminate-instance"));
         assertThat(moto.group(group)).containsExactly(id);
+        assertThat(registrations()).hasSize(4);
         out.assertFollowed();
         back.assertFollowed();
     }
 
     private void takeOutOnStandby() throws IOException {
+        // The page names the command before it explains standby.
+        String command = out.next("rollcall take-out");
         onWorkstation(out.next("aws autoscaling enter-standby"));
         metadata.targetState("Standby");
-        guest.eventually("the unit has left", () -> moto.members("web").isEmpty());
-        takeOut();
+        guest.eventually("the unit has left", () -> !moto.members("web").contains(id));
+        takeOut(command);
     }
 
-    private void takeOut() throws IOException {
-        out.says("`rollcall take-out HOST --reason TEXT`");
-        Cordons.write(clients(), id, Cordons.ofInstance());
-        onWorkstation("elb-presence --deregister-only --everywhere --instance-id " + id);
+    private void takeOut(String command) throws IOException {
+        onWorkstation(command);
         assertThat(registrations()).isEmpty();
     }
 
-    private void endTheCordon() {
-        back.says("`rollcall put-back HOST`");
-        Cordons.delete(clients(), id, Cordons.ofInstance());
-    }
-
-    private AwsClients clients() {
-        Map<String, String> variables = Map.of(
-                "AWS_ACCESS_KEY_ID",
-                "AKIAROLLCALLTEST",
-                "AWS_SECRET_ACCESS_KEY",
-                "test",
-                "AWS_EC2_METADATA_DISABLED",
-                "true");
-        return new AwsClients(
-                new AwsClients.Settings(Moto.REGION, moto.url(), Duration.ofMinutes(1), 0),
-                new InstanceMetadataClient(variables),
-                variables);
+    private void endTheCordon() throws IOException {
+        onWorkstation(back.next("rollcall put-back"));
     }
 
     private Runbook runbook(String heading) throws IOException {
-        return new Runbook("elb-presence-runbook.md", heading).with("ID", id).with("GROUP", group);
+        return new Runbook("elb-presence-runbook.md", heading)
+                .with("ID", id)
+                .with("HOST", id)
+                .with("TEXT", REASON)
+                .with("GROUP", group);
     }
 
     private void createLoadBalancers() {
@@ -148,11 +128,22 @@ class KeepOutRunbookTest extends RunbookScene {
                 r -> r.targetGroupArn(moto.arn("admin")).targets(t -> t.id(id).port(9000)));
         moto.elbv2.registerTargets(r -> r.targetGroupArn(moto.arn("addresses"))
                 .targets(t -> t.id(address).port(8080)));
+        // The last healthy member of a load balancer cannot be taken out.
+        String other = moto.instance().instanceId();
+        for (String classic : List.of("web", "old")) {
+            moto.elb.registerInstancesWithLoadBalancer(
+                    r -> r.loadBalancerName(classic).instances(i -> i.instanceId(other)));
+        }
+        moto.elbv2.registerTargets(r ->
+                r.targetGroupArn(moto.arn("admin")).targets(t -> t.id(other).port(9000)));
+        moto.elbv2.registerTargets(r -> r.targetGroupArn(moto.arn("addresses"))
+                .targets(t -> t.id("192.0.2.200").port(8080)));
     }
 
     private List<String> registrations() {
         return Stream.of(moto.members("web"), moto.members("old"), moto.targets("admin"), moto.targets("addresses"))
                 .flatMap(List::stream)
+                .filter(member -> member.startsWith(id) || member.startsWith(address + ":"))
                 .toList();
     }
 }

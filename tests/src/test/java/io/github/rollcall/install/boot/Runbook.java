@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 public final class Runbook {
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern COMMAND = Pattern.compile(
-            "(set|systemctl|systemd-run|aws|etcdctl|clustercron|elb-presence|etcd-aws-cluster|lbmanager) .*");
+            "(set|systemctl|systemd-run|aws|etcdctl|clustercron|elb-presence|etcd-aws-cluster|lbmanager|rollcall (take-out|put-back)) .*");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\b[A-Z]{2,}\\b");
 
     private final String text;

@@ -35,10 +35,15 @@ abstract class RunbookScene extends BootScene {
         return guest;
     }
 
+    /** Returns the workstation's folder, which is on its PATH. */
+    Path workstation() {
+        return folder.resolve("workstation");
+    }
+
     /** Runs commands on a workstation that has the AWS CLI, etcdctl and elb-presence, and reaches only the stand-ins. */
     Run typeOnWorkstation(String commands) throws IOException {
-        Path home = folder.resolve("workstation");
-        if (!Files.exists(home)) {
+        Path home = workstation();
+        if (!Files.exists(home.resolve("elb-presence"))) {
             String tool =
                     String.join("' '", ToolRunner.withoutJbang("ElbPresence").words());
             Programs.write(home.resolve("elb-presence"), "#!/bin/sh\nexec '" + tool + "' \"$@\"\n");
