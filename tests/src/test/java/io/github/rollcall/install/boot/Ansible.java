@@ -32,13 +32,15 @@ enum Ansible {
         return command(Path.of(prefix, "bin", name), home);
     }
 
-    /** Returns the command that runs a program with this version's modules. */
+    /** Returns the command that runs a program with this version's modules, and with {@code home/bin} on its PATH. */
     ToolRunner command(Path file, Path home) {
         String program = file.toString();
+        String path = home.resolve("bin") + ":" + System.getenv("PATH");
         ToolRunner command = this == DEBIAN
                 ? ToolRunner.command("/usr/bin/python3", program)
                         .env("PYTHONPATH", prefix + "/lib/python3/dist-packages")
-                : ToolRunner.command(program).env("PATH", prefix + "/bin:" + System.getenv("PATH"));
+                        .env("PATH", path)
+                : ToolRunner.command(program).env("PATH", prefix + "/bin:" + path);
         return command.env("HOME", home.toString())
                 .env("ANSIBLE_HOME", home.resolve(".ansible").toString())
                 .env("LC_ALL", "C.UTF-8")

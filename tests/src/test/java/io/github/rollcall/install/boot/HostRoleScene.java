@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import software.amazon.awssdk.services.ec2.model.Subnet;
 
 /**
  * Ansible on this machine, with guests as its hosts, and two releases. A script that enters a guest replaces ssh.
@@ -29,6 +28,7 @@ abstract class HostRoleScene extends TurnScene {
     static final String CURRENT = ToolRunner.version();
     static final String NEXT = "99.0.0";
     static final String PRESENCE = "elb-presence@nginx";
+    static final String INSTANCE_ID = "/var/lib/cloud/data/instance-id";
     static final Path EXAMPLES = ToolRunner.root().resolve("examples/ansible");
 
     private static final String PREPARE_HOST = """
@@ -73,7 +73,8 @@ abstract class HostRoleScene extends TurnScene {
         version.assumeFetched();
         assumeTrue(Files.isDirectory(Servers.unpacked("sudo")), "no sudo: run tests/servers sudo");
         ansible = version;
-        addListener();
+        // The role restarts no serving unit whose check fails, as it does for a target group without a listener.
+        moto.listener(group);
         Path release = Files.createDirectories(site.resolve("v" + CURRENT));
         for (String tool : tools) {
             for (String ending : List.of(".tar.gz", ".tar.gz.sha256")) {
@@ -89,31 +90,11 @@ abstract class HostRoleScene extends TurnScene {
         assertThat(next.exit(ToolRunner.LONG_PATIENCE)).as("%s", next).isZero();
     }
 
-    /** The role restarts no serving unit whose check fails, as it does for a target group without a listener. */
-    private void addListener() {
-        List<String> subnets = moto
-                .ec2
-                .describeSubnets(
-                        r -> r.filters(filter -> filter.name("default-for-az").values("true")))
-                .subnets()
-                .stream()
-                .map(Subnet::subnetId)
-                .limit(2)
-                .toList();
-        String front = moto.elbv2
-                .createLoadBalancer(r -> r.name(group).subnets(subnets))
-                .loadBalancers()
-                .get(0)
-                .loadBalancerArn();
-        moto.elbv2.createListener(r -> r.loadBalancerArn(front)
-                .protocol("HTTP")
-                .port(80)
-                .defaultActions(action -> action.type("forward").targetGroupArn(moto.arn(group))));
-    }
-
     /** Boots a host with nginx. */
     Guest addWebHost() throws IOException {
-        Guest guest = addHost(guest(moto.instance().instanceId(), "192.0.2." + (10 + hosts.size())));
+        String id = moto.instance().instanceId();
+        // cloud-init writes this file on EC2.
+        Guest guest = addHost(guest(id, "192.0.2." + (10 + hosts.size())).write(INSTANCE_ID, id + "\n"));
         guest.sh("apt-get update; apt-get install -y nginx");
         return guest;
     }
