@@ -12,65 +12,43 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the web guide's deployment loop against stand-ins. {@code WebGroupGuideTest} runs it on hosts that serve requests. */
+/** Checks that the web guide's command reports every failed step to the roll. {@code WebGroupGuideTest} runs the real roll. */
 @Tag("elb-presence")
 class DeploymentLoopTest {
-    /** Prints the number of healthy targets for the next host, or fails. */
-    private static final String AWS = """
-            #!/bin/sh
-            [ "$2" = describe-target-health ] || exec echo arn:web
-            echo >> reads
-            echo "$HEALTHY" | cut -d ' ' -f "$(wc -l < reads)" | grep -v error
-            """;
+    /** Runs the command of the roll once. */
+    private static final String ROLLCALL = "#!/bin/sh\nshift 3\nexec \"$@\"\n";
 
-    private static final String SSH = "#!/bin/sh\nHOST=$1 exec bash -c \"$2\"\n";
+    private static final String SSH = "#!/bin/sh\nexec bash -c \"$2\"\n";
 
-    /** Prints the host and the step instead of running a command. */
-    private static final String SUDO = """
-            #!/bin/sh
-            case $* in
-              'systemctl disable --now elb-presence@nginx') step=out ;;
-              'timeout 600 systemctl enable --now elb-presence@nginx') step=in ;;
-              'systemctl restart nginx') step=restart ;;
-              *) step=$* ;;
-            esac
-            printf '%s ' "$HOST:$step"
-            [ "$HOST:$step" != "$FAILING" ]
-            """;
+    /** Prints the step instead of running it. */
+    private static final String SUDO = "#!/bin/sh\nprintf '%s ' \"$1\"\n[ \"$1\" != \"$FAILING\" ]\n";
 
     @TempDir
     private Path folder;
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            # healthy, failing step, output
-            2 2,     none,      a:out a:copy a:restart a:in b:out b:copy b:restart b:in
-            2 2,     a:out,     a:out stopped: check a
-            2 2,     a:copy,    a:out a:copy stopped: check a
-            2 2,     a:restart, a:out a:copy a:restart stopped: check a
-            2 2,     a:in,      a:out a:copy a:restart a:in stopped: check a
-            1 2,     none,      stopped: fewer than two healthy targets
-            error 2, none,      stopped: fewer than two healthy targets
-            2 1,     none,      a:out a:copy a:restart a:in stopped: fewer than two healthy targets
+            # failing step, exit code, output
+            none,           0,         copy restart
+            copy,           1,         copy
+            restart,        1,         copy restart
             """)
-    void theLoopStopsAtTheFirstFailure(String healthy, String failing, String output) throws IOException {
-        Programs.write(folder.resolve("aws"), AWS);
+    void theLoopStopsAtTheFirstFailure(String failing, int exit, String output) throws IOException {
+        Programs.write(folder.resolve("rollcall"), ROLLCALL);
         Programs.write(folder.resolve("ssh"), SSH);
         Programs.write(folder.resolve("sudo"), SUDO);
-        String loop = Page.named("web-group.md").blocks().stream()
-                .filter(block -> block.contains("for host in HOSTS"))
+        String roll = Page.named("web-group.md").blocks().stream()
+                .filter(block -> block.contains("rollcall roll"))
                 .findFirst()
                 .orElseThrow()
-                .replace("HOSTS", "a b")
-                .replace("COMMANDS", "sudo copy | cat && sudo systemctl restart nginx");
+                .replace("COMMANDS", "sudo copy | cat && sudo restart");
 
-        Run run = ToolRunner.command("sh", "-c", loop)
+        Run run = ToolRunner.command("sh", "-c", roll)
                 .env("PATH", folder + ":/usr/bin:/bin")
-                .env("HEALTHY", healthy)
                 .env("FAILING", failing)
                 .start(folder, "");
 
-        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
         assertThat(run.out().strip()).isEqualTo(output);
     }
 }

@@ -79,6 +79,13 @@ class ComposeGuideTest extends ComposeScene {
             }
             assertThat(fleet.balancer().registered()).hasSize(4).allMatch(member -> member.contains(":212"));
 
+            keepOutThroughARestartAndAReboot(
+                    fleet.instances().getFirst(),
+                    "systemctl restart lbmanager etcd-presence; docker compose restart",
+                    "systemctl is-active lbmanager && systemctl is-active etcd-presence"
+                            + " && [ $(docker ps --quiet --filter health=healthy | wc -l) = 2 ]"
+                            + " && lbmanager status --endpoints http://etcd.example.com:2379");
+
             for (int i = 0; i < 2; i++) {
                 guide.run(hosts.get(i), "compose.before");
                 guide.with("INSTANCE_ID", ids.get(i)).run(workstation, "etcdctl put");

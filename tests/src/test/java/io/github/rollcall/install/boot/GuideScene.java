@@ -98,6 +98,41 @@ public abstract class GuideScene extends BootScene {
         assertThat(run.exit()).as("%s", run).isZero();
     }
 
+    /**
+     * Takes an instance out, restarts its services, reboots it, and puts it back from another home directory.
+     *
+     * @param restart the commands that restart the services
+     * @param report a command that prints the cordon's reason once the services are ready and would otherwise be registered
+     */
+    void keepOutThroughARestartAndAReboot(Fleet.Instance instance, String restart, String report) throws IOException {
+        String rollcall = "mkdir %1$s; HOME=$PWD/%1$s XDG_STATE_HOME=$PWD/%1$s/state rollcall ";
+        String reason = "bad disk";
+        Guest guest = instance.guest();
+        Runnable awaitReport = () -> guest.eventually(
+                "the host reports its cordon", () -> guest.run(report).out().contains(reason));
+        int members = fleet.balancer().registered().size();
+        provideRollcall(workstation.bin(), workstation.aws());
+
+        onWorkstation(rollcall.formatted("first") + "take-out " + instance.id() + " --reason '" + reason + "'");
+        List<String> registrations = registrationsOf(instance);
+        guest.sh(restart);
+        awaitReport.run();
+        guest.powerOff().boot();
+        awaitReport.run();
+        assertThat(registrationsOf(instance)).as(guest::logs).isEqualTo(registrations);
+        assertThat(fleet.balancer().registered()).isNotEmpty().noneMatch(member -> member.startsWith(instance.id()));
+
+        onWorkstation(rollcall.formatted("second") + "put-back " + instance.id());
+        guest.eventually(
+                "all members are back", () -> fleet.balancer().registered().size() == members);
+    }
+
+    private List<String> registrationsOf(Fleet.Instance instance) {
+        return aws.bodies("RegisterTargets").stream()
+                .filter(body -> body.contains(instance.id()))
+                .toList();
+    }
+
     /** Sends requests to the load balancer until the test ends, and returns the growing list of their statuses. */
     List<Integer> sendRequests() {
         List<Integer> statuses = new CopyOnWriteArrayList<>();

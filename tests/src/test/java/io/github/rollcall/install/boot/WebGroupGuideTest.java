@@ -17,10 +17,11 @@ class WebGroupGuideTest extends GuideScene {
     private static final String INSTALL_NGINX = "/var/lib/cloud/scripts/per-boot/nginx";
     private static final String HOOK_OPTIONS = "--launch-hook";
 
-    /** The host cannot serve for a while, and a restart of nginx must not start the unit. */
-    private static final String DEPLOYMENT =
-            "sudo systemctl stop nginx; sleep 2; sudo systemctl restart nginx; sleep 2;"
-                    + " test \"$(systemctl is-active " + WebScene.UNIT + ")\" = inactive";
+    private static final String UNIT_STATUS = "systemctl show --value -p StatusText " + WebScene.UNIT;
+
+    /** The host cannot serve for a while, and a restart of nginx must not register it. */
+    private static final String DEPLOYMENT = "sudo systemctl stop nginx; sleep 2; sudo systemctl restart nginx;"
+            + " sudo systemctl start " + WebScene.UNIT + "; " + UNIT_STATUS + " | grep cordoned";
 
     @Test
     void anAttachedGroupLosesNoRequestInTheInstallationOrARestart() throws Exception {
@@ -29,6 +30,7 @@ class WebGroupGuideTest extends GuideScene {
                 "aws autoscaling attach-load-balancer-target-groups --auto-scaling-group-name web --target-group-arns "
                         + targetGroup());
         leaveElbHealthChecks();
+        provideRollcall(workstation.bin(), workstation.aws());
         provideSsh(instances);
         List<String> servers = nginxProcesses(instances);
         List<Integer> statuses = sendRequests();
@@ -50,17 +52,20 @@ class WebGroupGuideTest extends GuideScene {
                 .forEach(run -> assertThat(run.exit(ToolRunner.LONG_PATIENCE)).isZero());
         instances.forEach(instance -> instance.guest().awaitActive(WebScene.UNIT));
         assertThat(nginxProcesses(instances)).doesNotContainAnyElementsOf(servers);
+        instances.forEach(instance -> assertThat(journal(instance)).contains("tg/web: deregistered"));
         servers = nginxProcesses(instances);
 
         fleet.balancer().deregistrationDelay(Duration.ofSeconds(5));
-        assertAFailedDeploymentStopsAtItsHost(instances.get(0), instances.get(1));
-        fleet.balancer().deregistrationDelay(Duration.ofMinutes(5));
-        assertThat(deploy(DEPLOYMENT)).doesNotContain("stopped");
+        assertAFailedDeploymentStopsAtItsHost(instances);
+        deploy(DEPLOYMENT, 0);
         assertThat(nginxProcesses(instances)).doesNotContainAnyElementsOf(servers);
+        assertThat(fleet.balancer().registered()).hasSize(2);
+        keepOutThroughARestartAndAReboot(instances.get(0), restart, UNIT_STATUS);
+        fleet.balancer().deregistrationDelay(Duration.ofMinutes(5));
         assertThat(statuses).containsOnly(200);
         for (Instance instance : instances) {
             guide.run(instance.guest(), "--status");
-            assertThat(journal(instance)).contains("tg/web: deregistered").doesNotContain("Failed with result");
+            assertThat(journal(instance)).doesNotContain("Failed with result");
         }
 
         Instance interrupted = instances.get(1);
@@ -72,7 +77,10 @@ class WebGroupGuideTest extends GuideScene {
                         () -> fleet.balancer().registered().size() == 1);
         guide.run(workstation, "uniq -c");
         assertKillLosesNothing(interrupted, statuses);
-        assertThat(deploy(DEPLOYMENT)).contains("stopped: fewer than two healthy targets");
+        fleet.balancer().deregistrationDelay(Duration.ZERO);
+        servers = nginxProcesses(instances.subList(0, 1));
+        deploy(DEPLOYMENT, 75);
+        assertThat(nginxProcesses(instances.subList(0, 1))).isEqualTo(servers);
         assertThat(statuses).containsOnly(200);
         guide.assertFollowedBefore(HOOK_OPTIONS);
     }
@@ -114,26 +122,24 @@ class WebGroupGuideTest extends GuideScene {
         guide.assertFollowedAfter(HOOK_OPTIONS);
     }
 
-    private void assertAFailedDeploymentStopsAtItsHost(Instance first, Instance second) throws IOException {
-        List<String> untouched = nginxProcesses(List.of(second));
+    private void assertAFailedDeploymentStopsAtItsHost(List<Instance> instances) {
+        deploy("touch /run/deployed; sudo systemctl restart nginx; false; touch /run/continued", 75);
 
-        assertThat(deploy("sudo systemctl restart nginx; false; touch /run/continued"))
-                .contains("stopped: check " + first.id());
-
-        first.guest().sh("test ! -e /run/continued");
-        assertThat(first.guest()
-                        .run("systemctl is-active " + WebScene.UNIT + "; systemctl is-enabled " + WebScene.UNIT)
-                        .out())
-                .isEqualTo("inactive\ndisabled\n");
-        assertThat(deploy(DEPLOYMENT)).contains("stopped: fewer than two healthy targets");
-        assertThat(nginxProcesses(List.of(second))).isEqualTo(untouched);
-        String putBack = "systemctl enable --now " + WebScene.UNIT;
-        new Runbook("guides/web-group.md", "4. Change how you restart").says("run `" + putBack + "` on it");
-        first.guest().sh(putBack);
+        List<Instance> untouched = instances.stream()
+                .filter(instance ->
+                        instance.guest().run("test -e /run/deployed").exit() != 0)
+                .toList();
+        assertThat(untouched).hasSize(1);
+        for (Instance instance : instances) {
+            instance.guest().sh("test ! -e /run/continued");
+            instance.guest().awaitActive(WebScene.UNIT);
+        }
+        assertThat(fleet.balancer().registered())
+                .containsExactly(untouched.getFirst().id() + ":80");
     }
 
-    private String deploy(String commands) {
-        return guide.with("COMMANDS", commands).run(workstation, "for host in");
+    private void deploy(String commands, int exit) {
+        guide.with("COMMANDS", commands).run(workstation, "rollcall roll", exit);
     }
 
     /** Creates a group without Rollcall, whose instances are registered with AWS's default deregistration delay. */
@@ -195,17 +201,15 @@ class WebGroupGuideTest extends GuideScene {
                 .contains("TargetGroup\ttargetgroup/web/", "LoadBalancer\tapp/web/");
     }
 
-    /** Replaces ssh with a script that runs the command in a guest. The hosts' names are their instance IDs. */
+    /** Replaces ssh with a script that runs the command in a guest. */
     private void provideSsh(List<Instance> instances) throws IOException {
         String cases = instances.stream()
                 .map(instance -> "%s) exec '%s' bash -c \"$2\" ;;\n"
                         .formatted(
-                                instance.id(),
+                                instance.guest().address(),
                                 String.join("' '", instance.guest().enter().words())))
                 .collect(Collectors.joining());
-        Programs.write(workstation.folder().resolve("ssh"), "#!/bin/sh\ncase $1 in\n" + cases + "esac\nexit 255\n");
-        guide.with(" ssh ", " ./ssh ")
-                .with("HOSTS", instances.stream().map(Instance::id).collect(Collectors.joining(" ")));
+        Programs.write(workstation.bin().resolve("ssh"), "#!/bin/sh\ncase $1 in\n" + cases + "esac\nexit 255\n");
     }
 
     private void writeTheUserData() {

@@ -19,6 +19,11 @@ record Workstation(Path folder, URI aws, URI s3, GitHubStandIn github) implement
         return new Workstation(folder, aws, s3, github);
     }
 
+    /** Returns the folder of the commands that a test adds to the PATH. */
+    Path bin() {
+        return folder.resolve("bin");
+    }
+
     Map<String, String> environment() {
         Map<String, String> variables = new HashMap<>(Map.of(
                 "AWS_ENDPOINT_URL", aws.toString(),
@@ -36,7 +41,7 @@ record Workstation(Path folder, URI aws, URI s3, GitHubStandIn github) implement
 
     @Override
     public Run run(String commands) {
-        ToolRunner shell = ToolRunner.command("sh", "-c", commands);
+        ToolRunner shell = ToolRunner.command("sh", "-c", commands).env("PATH", bin() + ":" + System.getenv("PATH"));
         for (Map.Entry<String, String> variable : environment().entrySet()) {
             shell = shell.env(variable.getKey(), variable.getValue());
         }
