@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -424,5 +425,22 @@ class CordonScriptsTest {
 
         assertThat(ends(0, world.roll("tg/api", TIMEOUT, _ -> {}))).doesNotContain("warning");
         ends(0, world.run(rc -> rc.whileOut(rc.registrations("i-1"), TIMEOUT, () -> {})));
+    }
+
+    @Test
+    void aRepeatedTakeOutReplacesTheCordonOfAKilledOne() {
+        AtomicBoolean isKilled = new AtomicBoolean();
+        aws.afterEachCall(call -> {
+            if (call.operation().equals("DeregisterTargets") && !isKilled.getAndSet(true)) {
+                world.kill();
+            }
+        });
+        ends(SimulatedScripts.KILLED, world.run(rc -> rc.takeOut("i-1", "bad disk")));
+
+        ends(0, world.run(rc -> rc.takeOut("i-1", "bad disk")));
+
+        assertThat(aws.instance("i-1").cordons())
+                .singleElement()
+                .matches(cordon -> cordon.renewed().isEmpty());
     }
 }

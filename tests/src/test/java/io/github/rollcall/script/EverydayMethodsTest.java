@@ -104,7 +104,7 @@ class EverydayMethodsTest {
         api.deregistrationDelay(Duration.ofMinutes(15));
 
         assertThat(exits(75, rc -> rc.takeOut("i-1")))
-                .contains("takeOut did not finish, and the members were put back");
+                .contains("the removal did not finish, and the members were put back");
         assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
     }
 

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Interrupts the real scripts and runs them again. {@link InterruptedScriptsTest} has the full table on a simulated clock. */
 @Tag(Tier.SLOW)
@@ -445,5 +447,23 @@ class ShippedScriptsTest {
 
         assertThat(dry.out()).as("%s", dry).contains("run true -v -v -timeout --help -- status");
         assertThat(aws.calls("DeregisterTargets")).isEmpty();
+    }
+
+    /** A terminal sends its signal to the command too, so the command's failure and the exit of the roll then coincide. */
+    @ParameterizedTest
+    @ValueSource(strings = {"kill -TERM $PPID; exec sleep 600", "kill -TERM $PPID; exit 130"})
+    void aSignalEndsTheCommandOfARollAndNamesTheHostThatStaysOut(String line) throws IOException {
+        instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+        Path pid = folder.resolve("pid");
+
+        ToolRunner.Run run = ToolRunner.withoutJbang("RollcallCommand")
+                .aws(aws.url())
+                .args("roll", "--aws-timeout=60s", "tg/api", "--", "sh", "-c", "echo $$ >" + pid + "; " + line)
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isIn(75, 143);
+        assertThat(run.err()).contains("stays out");
+        assertThat(ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())))
+                .isEmpty();
     }
 }

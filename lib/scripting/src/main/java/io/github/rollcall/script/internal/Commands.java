@@ -1,6 +1,7 @@
 package io.github.rollcall.script.internal;
 
 import io.github.rollcall.process.ChildProcess;
+import io.github.rollcall.script.internal.traffic.BlockCommands;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class Commands {
         }
         System.out.flush();
         Process process = ChildProcess.start(command, options::passOn).process();
+        BlockCommands.add(process);
         try {
             int code = process.waitFor();
             if (code != 0) {

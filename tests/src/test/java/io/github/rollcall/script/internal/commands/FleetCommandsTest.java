@@ -176,7 +176,7 @@ class FleetCommandsTest {
 
         assertThat(folder.resolve("log")).hasContent("i-1 10.0.0.1\ni-2 10.0.0.2\ni-3 10.0.0.3");
         assertThat(log)
-                .contains("host 2 of 3 is i-2 (web-2, 10.0.0.2)", "i-2, host 2 of 3: waiting for the drain, 60s")
+                .contains("host 2 of 3 is i-2 (web-2, 10.0.0.2)", "host 2 of 3: waiting for the drain, 60s")
                 .doesNotContain("warning");
         assertThat(List.of("i-1", "i-2", "i-3"))
                 .allSatisfy(id -> assertThat(aws.instance(id).tags()).containsOnlyKeys("Name"));
@@ -301,5 +301,8 @@ class FleetCommandsTest {
 
         assertThat(exits(0, commands -> commands.takeOut("web-1", "", false)))
                 .contains("warning: its Auto Scaling group 'web'", "standby");
+        exits(0, commands -> commands.putBack("web-1"));
+        aws.group("web").instance("i-2").launch();
+        assertThat(exits(0, roll("tg/web", "true"))).containsOnlyOnce("has ELB health checks");
     }
 }

@@ -213,8 +213,8 @@ class StatusRulesTest {
             IN_FORCE  |     | ABSENT         | false | cordoned by operator
             IN_FORCE  | 15  | ABSENT         | false | its script is running; cordoned
             IN_FORCE  | 15  | DRAINING       | false | its script is running; cordoned
-            IN_FORCE  | 100 | ABSENT         | true  | its script has died; cordoned
-            FAILED    |     | ABSENT         | true  | its script has failed; cordoned
+            IN_FORCE  | 100 | ABSENT         | true  | its script or roll has died; cordoned
+            FAILED    |     | ABSENT         | true  | its script or roll has failed; cordoned
             RETURNING | 15  | INITIAL        | false | returning; cordoned
             RETURNING | 100 | OUT_OF_SERVICE | true  | it has not returned to service; cordoned
             RETURNING | 100 | ABSENT         | true  | it has not returned to service; cordoned

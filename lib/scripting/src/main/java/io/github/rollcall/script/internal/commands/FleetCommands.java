@@ -19,9 +19,11 @@ import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.StatusLine;
 import java.io.PrintStream;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
@@ -35,6 +37,7 @@ public final class FleetCommands {
     private final WaitProgress progress;
     private final ScriptRegistrations registrations;
     private final PrintStream out;
+    private final Set<String> warnedAbout = new HashSet<>();
 
     /** Uses the real clock and the terminal of the process. */
     public FleetCommands(AwsOptions aws, ChangeOptions change, PrintStream out) {
@@ -86,13 +89,15 @@ public final class FleetCommands {
             SingleAttempt.of(() -> reader.membership(id)
                             .filter(membership -> !membership.state().contains("Standby"))
                             .flatMap(membership -> reader.group(membership.group())))
-                    .filter(FleetCommands::replacesMembersThatAreOut)
+                    .filter(group -> replacesMembersThatAreOut(group) && warnedAbout.add(group.autoScalingGroupName()))
                     .ifPresent(group -> Log.of(id)
                             .warn("its Auto Scaling group " + Printable.quote(group.autoScalingGroupName())
-                                    + " has ELB health checks, and can terminate it while it is out; to keep it, put it in standby;"
+                                    + " has ELB health checks, and can terminate it while it is out; standby or suspended health checks prevent that;"
                                     + " see docs/rollcall.md#groups-with-elb-health-checks"));
         } catch (RollcallException e) {
-            Log.of(id).warn("cannot tell whether its Auto Scaling group has ELB health checks: " + e.problem());
+            if (warnedAbout.add("")) {
+                Log.of(id).warn("cannot tell whether its Auto Scaling group has ELB health checks: " + e.problem());
+            }
         }
     }
 
@@ -127,7 +132,13 @@ public final class FleetCommands {
         ClusterJobs groups = new ClusterJobs(
                 () -> aws, () -> options.identity().instance(), new Clients(options)::etcd, options.s3());
         FleetRoll roll = new FleetRoll(registrations, progress, fleet, change.timeout(), groups::instances);
-        FleetRoll.Work work = (id, instance) -> RollCommand.of(command, id, instance, options);
+        FleetRoll.Work work = (id, instance) -> {
+            RollCommand prepared = RollCommand.of(command, id, instance, options);
+            if (instance.id().startsWith("i-")) {
+                warnOfHealthChecks(instance.id());
+            }
+            return prepared;
+        };
         if (change.isDryRun()) {
             return printRefusals(roll.preview(work, out));
         }

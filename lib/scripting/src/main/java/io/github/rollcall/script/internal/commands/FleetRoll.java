@@ -113,10 +113,16 @@ public final class FleetRoll {
                 Runnable command = work.forHost(id, instance);
                 String position = "host " + turn + " of " + Math.max(turn, hosts);
                 Log.of(fleet).info(position + " is " + HostNames.describe(instance));
-                progress.at(id + ", " + position);
+                progress.at(position);
                 endLastTurn = turn(id, start, now).run(command, endLastTurn);
                 pending.remove(id);
             }
+        } catch (RollcallException e) {
+            throw new RollcallException(
+                    e.exit(),
+                    e.getMessage() + "; the roll has stopped with " + pending.size() + " of "
+                            + start.ids().size() + " hosts unfinished, so correct the cause and run it again",
+                    e);
         } finally {
             endLastTurn.run();
         }
@@ -200,14 +206,14 @@ public final class FleetRoll {
             if (last.isEmpty()) {
                 return now;
             }
-            clock.waitFor("another host to be in service");
+            clock.waitFor("another host");
             if (now.areAllOthersKeptOut(last.get())
                     || clock.time().since(start).compareTo(timeout) >= 0
                     || !clock.pause().test(POLL_INTERVAL)) {
                 throw new RollcallException(
                         ExitCode.TEMPORARY,
                         last.get() + " is the only instance of " + fleet + " in service, so it was not drained"
-                                + now.keptOut() + "; restore another member, and run the roll again");
+                                + now.keptOut() + "; restore another member");
             }
         }
     }

@@ -60,10 +60,7 @@ record RollCommand(String id, List<String> words, ScriptOptions options) impleme
         try {
             Commands.run(words, options);
         } catch (RollcallException e) {
-            throw new RollcallException(
-                    ExitCode.TEMPORARY,
-                    e.getMessage() + " for " + id + "; correct the cause, and run the roll again",
-                    e);
+            throw new RollcallException(ExitCode.TEMPORARY, e.getMessage() + " for " + id, e);
         }
     }
 

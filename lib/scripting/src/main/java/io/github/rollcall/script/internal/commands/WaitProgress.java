@@ -1,12 +1,10 @@
 package io.github.rollcall.script.internal.commands;
 
 import io.github.rollcall.script.internal.balancer.ScriptClock;
-import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.internal.StatusLine;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +17,7 @@ public final class WaitProgress {
     private static final Duration BETWEEN_PLAIN_LINES = Duration.ofSeconds(30);
 
     /** A longer line would wrap on a narrow terminal, and could not be overwritten. */
-    private static final int WIDTH = 79;
+    private static final int WIDTH = 59;
 
     private final ScriptClock plain;
     private final Optional<StatusLine> terminal;
@@ -74,7 +72,7 @@ public final class WaitProgress {
 
     private void show() {
         String waiting = "waiting for " + subject + ", "
-                + Durations.format(plain.time().since(waitingSince).truncatedTo(ChronoUnit.SECONDS));
+                + plain.time().since(waitingSince).toSeconds() + "s";
         if (terminal.isPresent()) {
             String line = host + ": " + waiting;
             terminal.get().show(line.substring(Math.max(0, line.length() - WIDTH)));

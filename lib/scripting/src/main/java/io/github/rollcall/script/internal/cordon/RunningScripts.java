@@ -29,10 +29,10 @@ public record RunningScripts(CordonStore store, ScriptClock clock) {
             return;
         }
         Instant since = store.now();
-        Log.of("rollcall")
-                .info(subject + " is " + running.getFirst().describe()
-                        + "; checking whether that script is still running");
-        clock.waitFor("the script of " + running.getFirst().origin().owner());
+        Log.of(subject)
+                .info("checking whether another script or roll is still running ("
+                        + running.getFirst().describe() + ")");
+        clock.waitFor("the earlier run");
         for (; !running.isEmpty(); running = inTheWay.get()) {
             for (Cordon cordon : running) {
                 if (cordon.renewed().filter(since::isBefore).isPresent()) {
@@ -47,6 +47,6 @@ public record RunningScripts(CordonStore store, ScriptClock clock) {
     public static RollcallException refusal(String subject, Cordon cordon) {
         return new RollcallException(
                 ExitCode.TEMPORARY,
-                subject + " is being handled by a script that is still running (" + cordon.describe() + ")");
+                subject + " is in use by a script or roll that is still running (" + cordon.describe() + ")");
     }
 }

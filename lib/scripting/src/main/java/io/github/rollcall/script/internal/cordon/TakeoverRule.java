@@ -30,12 +30,17 @@ public final class TakeoverRule {
     /**
      * Returns true if the own cordon must wait for the other one. Two blocks must not run at once, and no removal starts while another
      * script registers the members. A lasting cordon can join a running block, whose script then leaves the members out.
+     * It waits for a lasting cordon of the same owner, which may be that of a killed attempt.
      */
     public static boolean isRival(Cordon own, Cordon other, Run run) {
         return run == Run.RUNNING
                 && overlap(own, other)
                 && (other.state() == State.RETURNING
-                        || (own.kind() == Kind.TEMPORARY && other.kind() == Kind.TEMPORARY));
+                        || (own.kind() == other.kind() && (own.kind() == Kind.TEMPORARY || haveSameOwner(own, other))));
+    }
+
+    private static boolean haveSameOwner(Cordon own, Cordon other) {
+        return other.origin().owner().equals(own.origin().owner());
     }
 
     /** Of two rivals that were written at about the same time, the older one proceeds. */
@@ -62,11 +67,7 @@ public final class TakeoverRule {
         return switch (own.kind()) {
             case TEMPORARY -> other.kind() == Kind.TEMPORARY;
             // A colleague's reason for keeping the instance out stays visible.
-            case LASTING ->
-                !isWhole
-                        || run == Run.ABANDONED
-                        || (other.coversInstance()
-                                && other.origin().owner().equals(own.origin().owner()));
+            case LASTING -> !isWhole || run == Run.ABANDONED || (other.coversInstance() && haveSameOwner(own, other));
         };
     }
 

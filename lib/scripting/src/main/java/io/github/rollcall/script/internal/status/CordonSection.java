@@ -82,7 +82,8 @@ final class CordonSection {
             section.problems.add(new Remark(
                     name,
                     id,
-                    (isReturning ? "it has not returned to service; " : "its script has " + end + "; ") + cordoned));
+                    (isReturning ? "it has not returned to service; " : "its script or roll has " + end + "; ")
+                            + cordoned));
         } else if (isReturning) {
             section.notes.add(
                     new Remark(name, id, (run == Cordon.Run.RUNNING ? "returning; " : "back in service; ") + cordoned));

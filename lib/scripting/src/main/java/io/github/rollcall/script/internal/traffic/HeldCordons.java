@@ -75,10 +75,11 @@ final class HeldCordons {
     /**
      * Marks every cordon as abandoned, so that the next run need not wait for it. A failed request is not repeated, because the cordon
      * counts as abandoned anyway when it is no longer renewed.
+     * A signal can end a command and the process at once, so a shutdown hook waits here for the thread that has begun.
      *
      * @param outcome says in words where a member of a cordon in force is
      */
-    void abandon(Function<Placement, String> outcome) {
+    synchronized void abandon(Function<Placement, String> outcome) {
         for (Held one : all()) {
             if (held.remove(one.key()) == null) {
                 continue;

@@ -18,6 +18,7 @@ import io.github.rollcall.script.internal.traffic.LastMemberRule.Verdict;
 import io.github.rollcall.script.internal.traffic.Terms.LastMember;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -126,31 +127,33 @@ final class LastMemberGuard {
      * @param withdraw deletes what was written
      */
     List<ChangedMember> admit(List<ChangedMember> targets, Predicate<List<ChangedMember>> cordon, Runnable withdraw) {
-        List<View> views = call.retry().get(() -> {
-            List<View> first = views(targets);
-            if (refusals(first).findAny().isPresent()) {
-                return first;
-            }
-            requireConfirmedPartners(first);
-            try {
-                if (cordon.test(targets(first))) {
-                    call.clock.waitFor("the cordon to become visible");
-                    call.clock.pauseOrFail(TrafficRule.VISIBLE_WITHIN);
-                    List<View> second = views(targets(first));
-                    if (refusals(second).findAny().isPresent()) {
-                        withdraw.run();
-                        return second;
+        List<View> views = call.retry()
+                .logging(new OutageLog(Log.of("rollcall")))
+                .get(() -> {
+                    List<View> first = views(targets);
+                    if (refusals(first).findAny().isPresent()) {
+                        return first;
                     }
-                    requireConfirmedPartners(second);
-                    var _ = cordon.test(targets(second));
-                    return second;
-                }
-                return first;
-            } catch (RollcallException e) {
-                withdraw.run();
-                throw e;
-            }
-        });
+                    requireConfirmedPartners(first);
+                    try {
+                        if (cordon.test(targets(first))) {
+                            call.clock.waitFor("the cordon");
+                            call.clock.pauseOrFail(TrafficRule.VISIBLE_WITHIN);
+                            List<View> second = views(targets(first));
+                            if (refusals(second).findAny().isPresent()) {
+                                withdraw.run();
+                                return second;
+                            }
+                            requireConfirmedPartners(second);
+                            var _ = cordon.test(targets(second));
+                            return second;
+                        }
+                        return first;
+                    } catch (RollcallException e) {
+                        withdraw.run();
+                        throw e;
+                    }
+                });
         refusals(views).findFirst().ifPresent(refusal -> {
             throw refusal;
         });
@@ -195,7 +198,7 @@ final class LastMemberGuard {
     private void requireConfirmedPartners(List<View> views) {
         for (View view : views) {
             if (mustKeep(view)) {
-                call.clock.waitFor("another member of " + view.place().name());
+                call.clock.waitFor("another member");
                 throw view.failure("no other member than " + view.names() + " is confirmed in service yet");
             }
         }

@@ -47,7 +47,7 @@ final class MemberRemoval {
     private final Traffic traffic;
     private final HeldCordons held;
     private final LastMemberGuard guard;
-    private final ExitWatch exit = new ExitWatch(this::abandon);
+    private final ExitWatch exit = new ExitWatch(this::abandonAtExit);
     private final Map<String, RemovalPlan> plans = new LinkedHashMap<>();
     private final Map<String, Cordon> written = new HashMap<>();
     private long writtenAt;
@@ -90,7 +90,7 @@ final class MemberRemoval {
     /** Drains the members, and keeps them out. If the end of the script can be observed, a list is meant to stay out only then. */
     void takeOut(Optional<ScriptLife> life) {
         watched(() -> {
-            drain("takeOut did not finish", () -> {});
+            drain("the removal did not finish", () -> {});
             if (life.isPresent()) {
                 life.get().onEnd(this::endWithTheScript);
             } else {
@@ -146,6 +146,7 @@ final class MemberRemoval {
             watch.during(call.clock.time(), block);
             unfinishedBlock = Optional.empty();
             exit.finishOnExit();
+            call.clock.waitFor("AWS");
             members().forEach(watch::read);
             back.run(List.of());
             if (terms.task() instanceof Cordon.Task.Roll && !exit.isExiting()) {
@@ -182,6 +183,11 @@ final class MemberRemoval {
         } finally {
             exit.stop();
         }
+    }
+
+    private void abandonAtExit() {
+        unfinishedBlock.ifPresent(_ -> BlockCommands.end(call.clock.time()));
+        abandon();
     }
 
     private void abandon() {
@@ -316,7 +322,7 @@ final class MemberRemoval {
             traffic.awaitDrained(traffic.deregister(pending), guard.watchingPartners());
             call.throwFailures();
             if (plans.values().stream().anyMatch(plan -> CordonStore.isInEc2(plan.host()))) {
-                call.clock.waitFor("the tools to see the cordon");
+                call.clock.waitFor("the last search");
                 call.clock.pauseOrFail(SEEN_BY_ALL.minus(call.clock.time().since(writtenAt)));
             }
             if (stillListed().isEmpty()) {
@@ -346,6 +352,7 @@ final class MemberRemoval {
 
     /** A stopped instance can stay listed after its deregistration, so a member that was seen drained counts only if it can serve. */
     private List<ChangedMember> stillListed() {
+        call.clock.waitFor("AWS");
         List<ChangedMember> listed = new ArrayList<>();
         for (RemovalPlan plan : plans.values()) {
             for (Row row : plan.stillListed(call)) {

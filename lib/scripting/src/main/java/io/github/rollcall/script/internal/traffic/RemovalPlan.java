@@ -54,8 +54,10 @@ record RemovalPlan(InstanceCordons host, Cordon cordon, List<ChangedMember> memb
                 List.copyOf(all.values()));
     }
 
+    /** A repeated {@code takeOut} drains first, and only then waits for the earlier one. */
     boolean isRival(Cordon other, CordonStore store) {
-        return TakeoverRule.isRival(cordon, other, store.run(other));
+        return TakeoverRule.isRival(cordon, other, store.run(other))
+                && (cordon.kind() == Cordon.Kind.TEMPORARY || other.state() == Cordon.State.RETURNING);
     }
 
     /** Returns the plan with the members that the scope covers, and with those that earlier runs have left out. */
