@@ -8,7 +8,7 @@ use_shell_archive() {
   # An archive fits only the Java options that it was created with.
   [ "$target" = shell ] && [ -n "$remembered" ] && [ ${#own_options[@]} = 0 ] && [ -z "$rollcall_limits" ] || return 0
   case ${rest[0]:-} in -h | --help | -V | --version) return 0 ;; esac
-  archive=$({ echo "$command" && cat "${java%/bin/java}/release" 2>/dev/null || true; } | cksum)
+  archive=$(cat - "${java%/bin/java}/release" <<<"$command" 2>/dev/null | cksum) || true
   archive=$remembered.${archive%% *}.archive
   archive_is_current || { create_shell_archive && archive_is_current; } && [ -s "$archive" ] || return 0
   command="${command%% -classpath *} $(printf '%q ' "-XX:SharedArchiveFile=$archive" '-Xlog:aot*=off,cds*=off')\
