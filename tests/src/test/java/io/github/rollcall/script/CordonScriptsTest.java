@@ -326,7 +326,7 @@ class CordonScriptsTest {
     @Test
     void aLoopDoesNotRunOverAListThatLacksTheCordonedMembers() {
         ends(3, world.run(rc -> rc.whileOut("i-3", CordonScriptsTest::fail)));
-        aws.fail("DescribeInstances", "ServiceUnavailable", 3);
+        aws.fail("DescribeInstances", "", 1);
 
         ends(69, world.run(rc -> rc.members("tg/api").forEach(member -> rc.whileOut(member.id(), () -> {}))));
     }
@@ -442,5 +442,31 @@ class CordonScriptsTest {
         assertThat(aws.instance("i-1").cordons())
                 .singleElement()
                 .matches(cordon -> cordon.renewed().isEmpty());
+    }
+
+    @Test
+    void anOlderDaemonIsNoticedAlthoughTheDrainIsInstant() {
+        api.deregistrationDelay(Duration.ZERO);
+        aws.lag(Duration.ZERO);
+        aws.afterEachCall(call -> {
+            if (call.operation().equals("DeregisterTargets")) {
+                world.simulation.after(Duration.ofSeconds(3), () -> api.register(FIRST));
+            }
+        });
+
+        assertThat(ends(75, world.run(rc -> rc.takeOut("i-1")))).contains("is not out");
+    }
+
+    @Test
+    void aPutBackOfAListDoesNotWaitForAnEc2ThatNeverResponds() {
+        aws.fail("DescribeInstances", "", Duration.ofDays(1));
+
+        ends(
+                0,
+                world.run(rc -> rc.putBack(
+                        List.of(Registration.of("tg/api", "i-4"), Registration.of("tg/api", "i-5")), TIMEOUT)));
+
+        assertThat(api.registered()).hasSize(5);
+        assertThat(aws.calls("DescribeInstances")).hasSize(1);
     }
 }

@@ -74,7 +74,9 @@ class RecordFilesTest {
         assertThat(world.open().leftOut("tg/api")).map(Registration::id).containsExactly("10.0.0.2", "10.0.0.4");
 
         assertThat(folder).isEmptyDirectory();
-        assertThat(aws.instance("i-1").cordons()).singleElement().matches(Cordon::coversInstance);
+        assertThat(aws.instance("i-1").cordons())
+                .singleElement()
+                .matches(cordon -> cordon.kind() == Cordon.Kind.LASTING && !cordon.coversInstance());
         assertThat(aws.instance("i-2").cordons().getFirst().origin().task()).isEqualTo(new Cordon.Task.Job("patch"));
         List.of("i-1", "i-2", "i-4").forEach(world.open()::putBack);
         assertThat(api.registered()).hasSize(4);
@@ -86,6 +88,7 @@ class RecordFilesTest {
         aws.deny("CreateTags");
         assertThat(list()).contains(file.toString(), "rc.putBack(List.of(Registration.of(\"elb/web\", \"i-1\"))");
         assertThat(file).exists();
+        assertThat(world.run(rc -> rc.putBack("i-1")).exit()).isEqualTo(78);
 
         world.open().putBack(List.of(Registration.of("elb/web", "i-1")), SimulatedScripts.TIMEOUT);
 

@@ -118,7 +118,9 @@ public final class FleetCommands {
             return printRefusals(preview.refusals());
         }
         List<Cordon> ended = registrations.putBack(host, change.timeout());
-        out.println(name + (ended.isEmpty() ? " has no cordon" : " is back; it was " + describe(ended)));
+        boolean hasMembers = ended.stream().anyMatch(cordon -> !cordon.members().isEmpty());
+        String outcome = hasMembers ? " is back" : " is no longer cordoned, and had left no load balancer";
+        out.println(name + (ended.isEmpty() ? " has no cordon" : outcome + "; it was " + describe(ended)));
         return ExitCode.OK;
     }
 

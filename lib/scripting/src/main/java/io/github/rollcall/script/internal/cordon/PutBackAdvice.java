@@ -21,7 +21,7 @@ public final class PutBackAdvice {
     }
 
     /** Returns the remedy for a member that no cordon records. */
-    static String register(Placement placement) {
+    public static String register(Placement placement) {
         Member member = placement.member();
         return "when it can serve, run rc.putBack(List.of(Registration.of(\"%s\", \"%s\"%s)), Duration.ofMinutes(10)) in the shell"
                 .formatted(placement.balancer(), member.id(), member.port() == null ? "" : ", " + member.port());

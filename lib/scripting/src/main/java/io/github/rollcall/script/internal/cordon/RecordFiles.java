@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -59,7 +60,7 @@ public record RecordFiles(Path folder, Balancers balancers, CordonStore store) {
             return member.placement();
         }
 
-        /** The files of one kind become one cordon of their instance. */
+        /** The files of one kind become one cordon of their members. The instance may serve elsewhere by now. */
         Cordon cordon(String owner) {
             Kind kind = isHeld || isIndefinite ? Kind.LASTING : Kind.TEMPORARY;
             State inForce = kind == Kind.TEMPORARY || isOfALoop ? State.FAILED : State.IN_FORCE;
@@ -68,7 +69,7 @@ public record RecordFiles(Path folder, Balancers balancers, CordonStore store) {
                     Digests.of(List.of(kind, state, isHeld, job).toString(), 8),
                     kind,
                     state,
-                    isHeld ? new Scope.Instance() : new Scope.Members(),
+                    new Scope.Members(),
                     new Cordon.Origin(
                             owner, since, "", job.isEmpty() ? new Cordon.Task.Other() : new Cordon.Task.Job(job)),
                     Optional.empty(),
@@ -76,21 +77,20 @@ public record RecordFiles(Path folder, Balancers balancers, CordonStore store) {
         }
     }
 
-    /** Converts every file. One that cannot be converted is reported, and stays for the next run. */
-    public void convert() {
-        if (!Files.isDirectory(folder)) {
-            return;
-        }
-        try (Stream<Path> files = Files.list(folder)) {
+    /** Converts every file, and returns the members of those that cannot be converted. These are reported, and stay for the next run. */
+    public List<Placement> convert() {
+        List<Placement> unconverted = new ArrayList<>();
+        try (Stream<Path> files = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
             files.filter(file -> file.toString().endsWith(".properties"))
                     .sorted()
-                    .forEach(this::convert);
+                    .forEach(file -> convert(file, unconverted));
         } catch (IOException e) {
             LOG.warn("cannot read which members are out: " + folder + ": " + RollcallException.reason(e));
         }
+        return unconverted;
     }
 
-    private void convert(Path file) {
+    private void convert(Path file, List<Placement> unconverted) {
         try {
             Recorded recorded = read(file);
             try {
@@ -98,6 +98,7 @@ public record RecordFiles(Path folder, Balancers balancers, CordonStore store) {
                     Files.deleteIfExists(file);
                 }
             } catch (RollcallException e) {
+                unconverted.add(recorded.placement());
                 LOG.warn(file + " records that " + recorded.placement() + " is out, but cannot become a cordon: "
                         + e.getMessage() + "; " + PutBackAdvice.register(recorded.placement())
                         + ", or delete the file");
@@ -145,7 +146,7 @@ public record RecordFiles(Path folder, Balancers balancers, CordonStore store) {
         }
         Log.of(placement.balancer())
                 .warn(
-                        "an earlier script took it out, and it is now cordoned; "
+                        "an earlier script took it out, and it is now cordoned; unless it is retired, "
                                 + PutBackAdvice.putBack(host, placement),
                         "member",
                         placement.member());

@@ -40,6 +40,9 @@ final class MemberRemoval {
 
     private static final int MOST_DEREGISTRATIONS = 3;
 
+    /** An lbmanager that ignores cordons registers a member again within its default resync interval. */
+    private static final Duration AFTER_A_RETURN = Duration.ofSeconds(65);
+
     private final Call call;
     private final CordonStore store;
     private final Terms terms;
@@ -324,6 +327,10 @@ final class MemberRemoval {
             if (plans.values().stream().anyMatch(plan -> CordonStore.isInEc2(plan.host()))) {
                 call.clock.waitFor("the last search");
                 call.clock.pauseOrFail(SEEN_BY_ALL.minus(call.clock.time().since(writtenAt)));
+            }
+            if (round > 1) {
+                call.clock.waitFor("another registration");
+                call.clock.pauseOrFail(AFTER_A_RETURN);
             }
             if (stillListed().isEmpty()) {
                 return;

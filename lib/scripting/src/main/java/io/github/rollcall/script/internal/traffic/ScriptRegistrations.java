@@ -2,6 +2,7 @@ package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Kind;
@@ -10,6 +11,7 @@ import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Task;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Was;
 import io.github.rollcall.loadbalancer.internal.cordon.CordonTags;
 import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
+import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.loadbalancer.internal.cordon.RegionCordons;
 import io.github.rollcall.script.Registration;
 import io.github.rollcall.script.internal.balancer.BalancerName;
@@ -43,6 +45,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -56,6 +59,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ScriptRegistrations {
     private static final Log LOG = Log.of("rollcall");
+    private static final Duration CORDON_RETRIES = Duration.ofSeconds(30);
     private static final InheritableThreadLocal<@Nullable Task> JOB = new InheritableThreadLocal<>();
 
     private final Balancers balancers;
@@ -65,6 +69,7 @@ public final class ScriptRegistrations {
     private final LeftOutWarnings warnings;
     private final Optional<ScriptLife> life = ScriptLife.current();
     private final Supplier<Optional<Path>> recordFiles;
+    private final List<Placement> unconverted = new CopyOnWriteArrayList<>();
     private final AtomicBoolean areFilesConverted = new AtomicBoolean();
 
     /** Is present if the last listing lacks the cordoned members. A loop over it would skip them, so nothing may be taken out. */
@@ -91,8 +96,8 @@ public final class ScriptRegistrations {
                 recordFiles
                         .get()
                         .filter(Files::isDirectory)
-                        .ifPresent(folder ->
-                                new RecordFiles(folder.resolve(balancers.aws().region()), balancers, store).convert());
+                        .ifPresent(folder -> unconverted.addAll(
+                                new RecordFiles(folder.resolve(balancers.aws().region()), balancers, store).convert()));
             } catch (RollcallException noRegion) {
                 LOG.debug("cannot look for members that a script left out: " + noRegion.getMessage());
             }
@@ -142,16 +147,25 @@ public final class ScriptRegistrations {
     /** A script that only reads keeps working in a subnet or with a role that has no access to EC2. */
     private RegionCordons cordonsIfReadable() {
         try {
-            RegionCordons cordons = store().region();
+            RegionCordons cordons = regionUnlessUnreachable();
             unreadCordons = Optional.empty();
             return cordons;
         } catch (RollcallException e) {
             if (unreadCordons.isEmpty()) {
-                Log.of("ec2").warn("cannot read the cordons, so cordoned members are not listed: " + e.getMessage());
+                Log.of("ec2").warn("cannot read the cordons, so they are ignored: " + e.getMessage());
             }
             unreadCordons = Optional.of(e);
             return RegionCordons.NONE;
         }
+    }
+
+    /** Only a request to which EC2 has responded is repeated, because a private subnet may never reach EC2. */
+    private RegionCordons regionUnlessUnreachable() {
+        CordonStore converted = store();
+        return clock.retry()
+                .when(e -> e.isTransient() && !AwsErrors.code(e).isEmpty())
+                .within(CORDON_RETRIES)
+                .get(() -> SingleAttempt.of(converted::region));
     }
 
     public List<Registration> members(String name) {
@@ -436,21 +450,13 @@ public final class ScriptRegistrations {
     public void putBack(List<Registration> members, Duration timeout) {
         if (!isNothingToDo(members, "nothing was put back")) {
             Call call = call(timeout);
-            new PutBack(call).members(byHost(members, call, this::hostOfIfAllowed, Was.UNHEALTHY));
-        }
-    }
-
-    /** Like the tools, a script that may not read cordons ignores them when it registers a member. */
-    private InstanceCordons hostOfIfAllowed(Registration given, Place place) {
-        try {
-            return hostOf(given, place);
-        } catch (RollcallException e) {
-            if (!AwsErrors.isDenied(e)) {
-                throw e;
-            }
-            Log.of(place.name())
-                    .warn("cannot read its cordons, so they are ignored: " + e.problem(), "member", given.member());
-            return store.standIn(given.id(), place.vpc());
+            // Like the tools, a script that cannot read the cordons ignores them when it registers a member.
+            RegionCordons cordons = cordonsIfReadable();
+            BiFunction<Registration, Place, InstanceCordons> hostOf = (given, place) -> {
+                String id = place.member(given.id(), given.port()).id();
+                return cordons.owning(id, place.vpc()).findFirst().orElseGet(() -> store.standIn(id, place.vpc()));
+            };
+            new PutBack(call).members(byHost(members, call, hostOf, Was.UNHEALTHY));
         }
     }
 
@@ -458,6 +464,17 @@ public final class ScriptRegistrations {
     public List<Cordon> putBack(InstanceCordons host, Duration timeout) {
         Call call = call(timeout);
         List<Cordon> ended = new PutBack(call).instance(host);
+        Optional<Placement> unrecorded = unconverted.stream()
+                .filter(one ->
+                        CordonStore.isInEc2(host) && host.owns(one.member().id(), Optional.empty()))
+                .findFirst();
+        if (unrecorded.isPresent()) {
+            throw RollcallException.withRemedy(
+                    ExitCode.CONFIG,
+                    unrecorded.get() + " stays out, because no cordon records it",
+                    PutBackAdvice.register(unrecorded.get()),
+                    null);
+        }
         if (ended.isEmpty()) {
             List<Row> rows = balancers.search(host.instance(), call.retry());
             if (!rows.isEmpty() && rows.stream().allMatch(row -> row.health().state() == State.IN_SERVICE)) {
