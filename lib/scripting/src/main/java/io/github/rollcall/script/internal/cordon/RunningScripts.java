@@ -14,7 +14,8 @@ import org.jspecify.annotations.NullMarked;
 /** Finds out whether the script of a cordon is alive. One that was killed looks the same until its cordon has gone unrenewed for a while. */
 @NullMarked
 public record RunningScripts(CordonStore store, ScriptClock clock) {
-    private static final Duration INTERVAL = Duration.ofSeconds(5);
+    /** The time between two reads of a cordon. */
+    public static final Duration INTERVAL = Duration.ofSeconds(5);
 
     /**
      * Waits until no cordon is in the way, which takes at most {@link Cordon#DEAD_AFTER}.

@@ -379,11 +379,25 @@ final class MemberRemoval {
                     call.current(one.host()),
                     other -> TakeoverRule.isRival(one.cordon(), other, store.run(other))
                             && TakeoverRule.isOlder(other, one.cordon()));
+            host = awaitYoungerRivals(one.cordon(), host);
             if (host.cordons().stream().noneMatch(other -> other.id().equals(id) && other.state() == State.IN_FORCE)) {
                 throw new RollcallException(ExitCode.TEMPORARY, "somebody else has ended the cordon of " + host.id());
             }
             held.note(one.seenIn(host));
         }
+    }
+
+    /** A younger rival gives way if it is alive. If it was killed, it must be taken over, or it would keep the members out. */
+    private InstanceCordons awaitYoungerRivals(Cordon own, InstanceCordons first) {
+        long start = call.clock.time().nanoTime();
+        InstanceCordons host = first;
+        while (host.cordons().stream().anyMatch(other -> TakeoverRule.isRival(own, other, store.run(other)))
+                && call.clock.time().since(start).compareTo(Cordon.DEAD_AFTER) <= 0) {
+            call.clock.waitFor("another run");
+            call.clock.pauseOrFail(RunningScripts.INTERVAL);
+            host = call.current(host);
+        }
+        return host;
     }
 
     private void takeOver(Held one) {
