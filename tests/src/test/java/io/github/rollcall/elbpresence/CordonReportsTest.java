@@ -78,7 +78,13 @@ class CordonReportsTest {
         int port = Ports.next();
         Path started = folder.resolve("started");
         try (InProcess.Run run = tool(
-                        "--http", "127.0.0.1:" + port, "--", "sh", "-c", "touch " + started + "; exec sleep 600")
+                        "--http",
+                        "127.0.0.1:" + port,
+                        "--",
+                        "sh",
+                        "-c",
+                        "touch $0; while [ -e $0 ]; do sleep 0.1; done",
+                        started.toString())
                 .start()) {
             InstanceScene.eventually(() -> run.err().contains("ready cordoned=tg/api") && Files.exists(started));
 

@@ -65,10 +65,11 @@ class ShellArchiveTest {
 
     @Test
     void theRealShellStartsFromItsArchive() throws IOException {
-        Path script = Files.writeString(
-                folder.resolve("task.jsh"),
-                "println(System.getProperty(\"java.vm.info\"))\n"
-                        + "println(java.lang.management.ManagementFactory.getRuntimeMXBean().getInputArguments())\n/exit 7\n");
+        Path script = Files.writeString(folder.resolve("task.jsh"), """
+                println(System.getProperty("java.vm.info"))
+                println(java.lang.management.ManagementFactory.getRuntimeMXBean().getInputArguments())
+                /exit 7
+                """);
 
         Run run = ToolRunner.tool("shell").args(script.toString()).run();
 

@@ -1,6 +1,5 @@
 package io.github.rollcall.install;
 
-import io.github.rollcall.tool.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +22,5 @@ final class ShellArchive {
         List<Path> jars = Stream.of(args[last - 1].split(":", -1)).map(Path::of).toList();
         new ClassArchive("shell", Path.of(args[0]), Launcher.Location.FIXED)
                 .train(new JavaCommand(JavaCommand.OWN_HOME, options, jars, args[last]));
-        System.exit(ExitCode.OK);
     }
 }
