@@ -112,7 +112,7 @@ public final class Installer {
         if (obsoleteLib.isPresent()) {
             deleteVersions(tool, obsoleteLib.get());
         }
-        if (systemd != null && !SystemdUnits.of(tool).isEmpty()) {
+        if (systemd != null) {
             // The scripts come first, because a unit does not start without them.
             Path scripts = UnitScripts.folderFor(tool, systemd);
             UnitScripts.write(tool, scripts);
