@@ -31,7 +31,7 @@ public class TrainingProcessTest {
                 "etcd-aws-cluster | jetcd.cluster.MemberAddResponse;httpserver.ServerImpl;s3.model.ListObjectsV2Response;s3.model.PutObjectResponse;CompleteMultipartUploadResponse | CLUSTER_STATE=new;stored key=",
                 "etcd-presence    | jetcd.kv.TxnResponse            | : ready",
                 "lbmanager        | ReportedKeys;elasticloadbalancing.model.ListenerDescription;RegisterInstancesWithLoadBalancerResponse;RegisterTargetsResponse | : ready",
-                "rollcall         | DescribeTargetHealthResponse;AutoScalingGroup;PlanReport;QuorumOutlook;BackupAge;FleetRoll | 2 of 2 members in service;drain elb/web;has no cordon;run /bin/true",
+                "rollcall         | DescribeTargetHealthResponse;AutoScalingGroup;PlanReport;EtcdMaintenance;BackupAge;FleetRoll | 2 of 2 members in service;1 of 1 member serving;drain elb/web;has no cordon;run /bin/true",
                 "elb-presence     | DeregisterTargetsResponse       | ''",
                 "clustercron      | jetcd.kv.TxnResponse;JobReport;Sweep;AwsBasicCredentials | claimed the slot;exit 0",
             })
