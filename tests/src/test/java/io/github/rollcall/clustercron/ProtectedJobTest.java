@@ -173,8 +173,10 @@ class ProtectedJobTest {
     @Test
     void theCheckTestsEveryActionOfThePolicy() {
         try (IamProxy iam = IamProxy.before(aws.url())) {
-            IamPolicy policy =
-                    IamPolicy.of("clustercron-asg", "clustercron-protection").with("GROUP", group.name());
+            // A job without a slot reads no cordon. CronCheckTest covers that action.
+            IamPolicy policy = IamPolicy.of("clustercron-asg", "clustercron-protection")
+                    .with("GROUP", group.name())
+                    .without("ec2:DescribeInstances");
 
             new CheckProof(iam, policy, this::isProtected)
                     .verify(Workers.on(group.master(), iam.url())
