@@ -7,6 +7,7 @@ import static io.github.rollcall.lbmanager.api.LoadBalancerId.Kind.ELB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.rollcall.harness.Moto;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -17,6 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,8 +30,25 @@ class ClassicLoadBalancerApiTest extends LoadBalancerApiScene {
     private static final String REGISTER = "RegisterInstancesWithLoadBalancer";
     private static final String DEREGISTER = "DeregisterInstancesFromLoadBalancer";
 
+    /** The load balancers of other tests would fill further pages of the shared server. */
+    private static Moto own;
+
     private final LoadBalancerId web = name(ELB, moto.classic());
     private final LoadBalancerApi elb = balancers(ELB);
+
+    ClassicLoadBalancerApiTest() {
+        super(own);
+    }
+
+    @BeforeAll
+    static void start() {
+        own = Moto.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        own.close();
+    }
 
     // --- reading
 

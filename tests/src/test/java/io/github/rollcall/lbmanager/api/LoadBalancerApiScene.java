@@ -20,8 +20,17 @@ import org.junit.jupiter.api.AfterEach;
 abstract class LoadBalancerApiScene {
     static final int AT_ONCE = 10_000;
 
-    final Moto moto = Moto.shared();
-    final AwsProxy aws = AwsProxy.before(moto);
+    final Moto moto;
+    final AwsProxy aws;
+
+    LoadBalancerApiScene() {
+        this(Moto.shared());
+    }
+
+    LoadBalancerApiScene(Moto moto) {
+        this.moto = moto;
+        aws = AwsProxy.before(moto);
+    }
 
     @AfterEach
     void close() {
