@@ -32,8 +32,8 @@ public final class Commands {
             throw new RollcallException(ExitCode.USAGE, "the command is empty");
         }
         System.out.flush();
-        Process process = ChildProcess.start(command, options::passOn).process();
-        BlockCommands.add(process);
+        Process process = BlockCommands.start(
+                () -> ChildProcess.start(command, options::passOn).process());
         try {
             int code = process.waitFor();
             if (code != 0) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -22,15 +23,21 @@ public final class BlockCommands {
 
     private BlockCommands() {}
 
-    /** Remembers a command until it exits. */
-    public static void add(Process command) {
+    /** Starts a command, and remembers it until it exits. A signal that arrives during the start waits for the lock. */
+    public static synchronized Process start(Supplier<Process> starter) {
+        Process command = starter.get();
         RUNNING.add(command);
         var _ = command.onExit().thenAccept(RUNNING::remove);
+        return command;
+    }
+
+    private static synchronized List<Process> running() {
+        return List.copyOf(RUNNING);
     }
 
     /** Sends SIGTERM to the commands and their descendants, and waits for the commands. */
     static void end(Timeline time) {
-        for (Process command : RUNNING) {
+        for (Process command : running()) {
             time.await(BEFORE_SIGNAL, command.onExit());
             List<ProcessHandle> descendants = command.descendants().toList();
             command.toHandle().destroy();
