@@ -95,7 +95,7 @@ class WebGroupRecipeTest extends InstanceScene {
                                 .equals("OptionalAttachmentCheck"))
                         .flatMap(statement -> statement.getAsJsonObject().getAsJsonArray("Action").asList().stream())
                         .map(action -> action.getAsString())
-                        .filter(action -> !action.startsWith("ec2:"))
+                        .filter(action -> !action.startsWith("ec2:") || action.equals("ec2:DescribeInstances"))
                         .map(action -> action.substring(action.indexOf(':') + 1))
                         .collect(Collectors.toSet());
         assertThat(Set.copyOf(all("\\bAction=(\\w+)", String.join("\n", aws.bodies(AwsProxy.ANY)))))

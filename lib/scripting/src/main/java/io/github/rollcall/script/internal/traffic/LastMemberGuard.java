@@ -287,7 +287,7 @@ final class LastMemberGuard {
         for (InstanceCordons host : cordons.instances()) {
             for (Cordon cordon : host.cordons()) {
                 Run run = call.store.run(cordon);
-                boolean mayBeBack = cordon.state() == Cordon.State.RETURNING && run != Run.RUNNING;
+                boolean mayServe = mayServe(cordon, run);
                 if (!cordon.id().equals(ownCordon)) {
                     Stream<Placement> listed = states.keySet().stream()
                             .filter(member -> host.owns(member.id(), place.vpc()))
@@ -296,7 +296,7 @@ final class LastMemberGuard {
                             .distinct()
                             .filter(one -> one.balancer().equals(place.key()) && cordon.concerns(one))
                             .filter(one -> !members(targets).contains(one.member()))
-                            .filter(one -> !mayBeBack || states.get(one.member()) != State.IN_SERVICE)
+                            .filter(one -> !mayServe || states.get(one.member()) != State.IN_SERVICE)
                             .forEach(one ->
                                     away.add(new Away(one.member(), cordon, run, PutBackAdvice.putBack(host, one))));
                 }
@@ -309,6 +309,19 @@ final class LastMemberGuard {
                 listing,
                 away,
                 LastMemberRule.getsTraffic(listing, members(targets)));
+    }
+
+    /**
+     * Returns true if a cordon's member counts as a partner while it is in service. Its return was not seen to end, or its script was
+     * killed before the deregistration. Nobody is about to take such a member out.
+     */
+    private static boolean mayServe(Cordon cordon, Run run) {
+        return run == Run.ABANDONED
+                && switch (cordon.state()) {
+                    case RETURNING -> true;
+                    case IN_FORCE -> cordon.kind() == Cordon.Kind.TEMPORARY || !cordon.coversInstance();
+                    case FAILED -> false;
+                };
     }
 
     private static List<ChangedMember> targets(List<View> views) {
