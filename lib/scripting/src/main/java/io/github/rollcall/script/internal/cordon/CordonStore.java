@@ -215,6 +215,13 @@ public final class CordonStore {
         }
     }
 
+    /** Returns false if this script has ended the cordon on the host, or has given it up. */
+    public boolean isRenewing(InstanceCordons host, String id) {
+        synchronized (renewed) {
+            return renewed.getOrDefault(id, Map.of()).containsKey(host.id());
+        }
+    }
+
     public void stopRenewing(InstanceCordons host, String id) {
         synchronized (renewed) {
             Optional.ofNullable(renewed.get(id)).ifPresent(hosts -> hosts.remove(host.id()));

@@ -100,6 +100,10 @@ public final class MemberLists {
         return recorded(host, isWanted.and(cordon -> store.run(cordon) == Run.ABANDONED));
     }
 
+    private static boolean isMeantToReturn(Cordon cordon) {
+        return cordon.kind() == Cordon.Kind.TEMPORARY || cordon.state() == Cordon.State.RETURNING;
+    }
+
     private boolean isRetirement(Cordon cordon) {
         return !cordon.coversInstance() && cordon.run(store.now()) == Run.FINISHED;
     }
@@ -123,8 +127,7 @@ public final class MemberLists {
                 .filter(cordon ->
                         cordon.covers(placement) || (cordon.recorded(placement).isPresent() && !member.isHealthy()))
                 .toList();
-        boolean isOutElsewhere =
-                leftOut(host, cordon -> cordon.kind() == Cordon.Kind.TEMPORARY).anyMatch(one -> !one.equals(placement));
+        boolean isOutElsewhere = leftOut(host, MemberLists::isMeantToReturn).anyMatch(one -> !one.equals(placement));
         return cordons.isEmpty() && isOutElsewhere
                 ? new Entry(member, Standing.OF_LEFT_OUT_INSTANCE)
                 : entry(member, cordons);
@@ -137,10 +140,8 @@ public final class MemberLists {
         List<Cordon> abandoned = cordons.stream()
                 .filter(cordon -> store.run(cordon) == Run.ABANDONED)
                 .toList();
-        boolean isResumable = abandoned.size() == cordons.size()
-                && cordons.stream()
-                        .allMatch(cordon ->
-                                cordon.kind() == Cordon.Kind.TEMPORARY || cordon.state() == Cordon.State.RETURNING);
+        boolean isResumable =
+                abandoned.size() == cordons.size() && cordons.stream().allMatch(MemberLists::isMeantToReturn);
         String reason = Stream.concat(
                         Stream.of(member.reason()), cordons.stream().map(Cordon::describe))
                 .filter(text -> !text.isEmpty())

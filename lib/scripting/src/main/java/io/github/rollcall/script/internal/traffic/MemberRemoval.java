@@ -103,6 +103,7 @@ final class MemberRemoval {
     }
 
     private void endWithTheScript(boolean isFinished) {
+        held.all().stream().filter(one -> !store.isRenewing(one.host(), id)).forEach(held::release);
         for (Held one : held.all()) {
             try {
                 InstanceCordons host = store.current(one.host());
