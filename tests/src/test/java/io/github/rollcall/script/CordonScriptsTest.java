@@ -11,10 +11,12 @@ import io.github.rollcall.harness.aws.Balancer.State;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.script.SimulatedScripts.Result;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -468,5 +470,50 @@ class CordonScriptsTest {
 
         assertThat(api.registered()).hasSize(5);
         assertThat(aws.calls("DescribeInstances")).hasSize(1);
+    }
+
+    @Test
+    void aCordonedPartnerCountsAsOutAlthoughItIsStillInService() {
+        aws.targetGroup("pair").with("i-8", "i-9");
+        aws.instance("i-9").cordon(Cordons.ofInstance());
+        settle();
+
+        assertThat(ends(75, world.run(rc -> rc.takeOut("i-8")))).contains("i-9:8080 is cordoned by");
+
+        assertThat(aws.calls("CreateTags")).isEmpty();
+    }
+
+    @Test
+    void aPartnerWhoseRunDiedBeforeItsDeregistrationStillCovers() {
+        aws.targetGroup("pair").with("i-8", "i-9");
+        Cordon listed = Cordons.ofMembers(Placement.inGroup("pair", "i-9", 8080));
+        aws.instance("i-9").cordon(listed.with(Cordon.State.IN_FORCE, Optional.of(Instant.EPOCH)));
+        settle();
+
+        ends(0, world.run(rc -> rc.takeOut("i-8")));
+    }
+
+    @Test
+    void aPartnerThatFailsBeforeTheDeregistrationLeavesNoCordon() {
+        Balancer pair = aws.lag(Duration.ZERO).targetGroup("pair").with("i-8", "i-9");
+        world.simulation.after(Duration.ofSeconds(5), () -> pair.failHealthChecks("i-9"));
+
+        assertThat(ends(75, world.run(rc -> rc.takeOut("i-8")))).contains("last healthy member");
+
+        assertThat(aws.instance("i-8").tags()).isEmpty();
+        assertThat(aws.calls("DeregisterTargets")).isEmpty();
+    }
+
+    @Test
+    void aRollSkipsTheHostOfAKilledTakeOutButNotOneWithARetiredMember() {
+        List.of("i-1", "i-2", "i-3").forEach(id -> aws.group("api").instance(id).launch());
+        aws.instance("i-1").cordon(Cordons.ofInstance().with(Cordon.State.FAILED, Optional.empty()));
+        aws.instance("i-2").cordon(Cordons.ofMembers(Placement.inGroup("blue", "i-2", 8080)));
+        settle();
+        List<String> deployed = new ArrayList<>();
+
+        ends(0, world.roll("asg/api", TIMEOUT, deployed::add));
+
+        assertThat(deployed).containsExactly("i-2", "i-3");
     }
 }

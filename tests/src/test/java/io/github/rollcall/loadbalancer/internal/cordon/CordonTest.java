@@ -18,6 +18,7 @@ import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Task;
 import io.github.rollcall.tool.Digests;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -194,5 +195,51 @@ class CordonTest {
 
             assertThat(aws.instance(ID).tags()).containsOnlyKeys("Name");
         }
+    }
+
+    @Test
+    void twoCordonsKeepTheirOwnTagsAndAMemberKeepsItsBestRecord() {
+        Map<String, String> tags = new HashMap<>(CordonTags.format(ID, Cordons.ofMembers(CLASSIC)));
+        tags.putAll(CordonTags.format(ID, Cordons.ofInstance(WEB)));
+        tags.putAll(CordonTags.members(ID, "whole", List.of(new Removed(WEB, false), new Removed(ADDRESS, false))));
+
+        List<Cordon> cordons = CordonTags.parse(ID, tags);
+
+        assertThat(cordons.getFirst()).isEqualTo(Cordons.ofMembers(CLASSIC));
+        assertThat(cordons.getLast().members()).map(Removed::wasHealthy).containsExactly(false, true);
+        assertThat(List.of("rollcall:cordon:a", "rollcall:cordon:a:reason", "rollcall:cordon:ab"))
+                .map(key -> CordonTags.isOf("a", key))
+                .containsExactly(true, true, false);
+    }
+
+    @Test
+    void anInstanceAnswersOnlyForItsOwnAddressesAndCoveredMembers() {
+        try (Simulation simulation = new Simulation()) {
+            StrictAws aws = new StrictAws(simulation);
+            aws.instance(ID).addresses("10.0.0.5").cordon(Cordons.ofMembers(WEB));
+            CordonReader reader = new CordonReader(aws.clients("test", 0), StrictAws.REGION);
+
+            InstanceCordons host = reader.ofInstance(ID).orElseThrow();
+
+            assertThat(host.owns("10.0.0.6", Optional.empty())).isFalse();
+            assertThat(host.covering(NEW_PORT)).isEmpty();
+            assertThat(host.coveringInstance()).isEmpty();
+            aws.instance(ID).cordon(Cordons.ofInstance());
+            assertThat(reader.ofInstance(ID).orElseThrow().coveringInstance()).contains(Cordons.ofInstance());
+        }
+    }
+
+    @Test
+    void aRepeatedFieldAndAnAbsurdTimeCauseNoFailure() {
+        Map<String, String> tags = Map.of(
+                "rollcall:cordon:x",
+                "owner=first owner=second word",
+                "rollcall:cordon:x:renewed",
+                Instant.MAX.toString());
+
+        Cordon cordon = CordonTags.parse(ID, tags).getFirst();
+
+        assertThat(cordon.origin().owner()).isEqualTo("first");
+        assertThat(cordon.run(NOW)).isEqualTo(Run.FINISHED);
     }
 }
