@@ -516,4 +516,18 @@ class CordonScriptsTest {
 
         assertThat(deployed).containsExactly("i-2", "i-3");
     }
+
+    @Test
+    void theEndOfAScriptDoesNotReportAMemberThatItHasPutBack() {
+        List<Registration> first = List.of(Registration.of("tg/api", "i-1"));
+
+        String log = ends(3, world.run(rc -> {
+            rc.takeOut(first, TIMEOUT);
+            rc.putBack(first, TIMEOUT);
+            aws.deny("DescribeInstances");
+            fail();
+        }));
+
+        assertThat(log).doesNotContain("warning");
+    }
 }
