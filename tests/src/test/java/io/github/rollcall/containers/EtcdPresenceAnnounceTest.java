@@ -241,6 +241,19 @@ class EtcdPresenceAnnounceTest extends EtcdPresenceScene {
         assertThat(etcd().all(path + "/")).containsOnlyKeys(rival);
     }
 
+    /** The restore of a backup from before the switch-over leaves the same state: the older key, and no lease. */
+    @Test
+    void anOlderKeyHasNotTakenOverAfterALostLease() {
+        String older = takeOverFromAnotherHost();
+        labelled(web, SINGLE);
+        Run run = announcing("--interval", "1s");
+
+        Lease.revoke(client, entry(key(SINGLE, web)).lease());
+
+        run.says(web + ": published", 2);
+        assertThat(etcd().all(path + "/")).containsOnlyKeys(older, key(SINGLE, web));
+    }
+
     @Test
     void aLoadBalancerThatASwitchHasLeftEmptyIsReported() throws Exception {
         ContainerTargetGroup group = managedGroup();

@@ -3,6 +3,8 @@ package io.github.rollcall.lbmanager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.Lease;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.InProcess;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code announce} with notices and lifecycle hooks. */
 class AnnounceLifecycleTest extends LbManagerFixture {
@@ -82,6 +85,29 @@ class AnnounceLifecycleTest extends LbManagerFixture {
         assertThat(keys()).hasSize(returns ? 2 : 1);
         await().until(() -> get("/readyz").startsWith("another member has taken over") != returns);
         assertThat(run.signal("TERM").exit()).isZero();
+    }
+
+    /** The restore of a backup from before the switch-over leaves an older key, and no lease. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void afterALostLeaseOnlyANewerKeyHasTakenOver(boolean isNewer) {
+        String folder = "elb/us-east-1/" + web + "/single";
+        String rival = "/lbManager/" + folder + "/i-2";
+        etcd.put(rival, "");
+        InProcess.Run run =
+                start(lbmanager("announce", folder, "--ttl", "6s").on(metadata)).says(": ready");
+        if (isNewer) {
+            etcd.put(rival, "");
+        }
+
+        try (EtcdConnection client = etcd.connect()) {
+            client.all("/lbManager/" + folder + "/").stream()
+                    .filter(entry -> entry.lease() != 0)
+                    .forEach(entry -> Lease.revoke(client, entry.lease()));
+        }
+
+        await().until(() -> keys().size() == 2 || run.err().contains("another member has taken over"));
+        assertThat(keys()).hasSize(isNewer ? 1 : 2);
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -57,9 +58,11 @@ public final class LeasedKeys {
         /**
          * Reports that these keys are about to be written. This method can still remove keys from the desired keys.
          *
+         * @param heldSince returns the revision of a key's last write, or 0 if the key is new or was withdrawn or deleted since.
+         *     The loss of the lease does not change the result.
          * @throws RollcallException to have the write tried again later
          */
-        default void writing(Map<String, String> keysAndValues) {}
+        default void writing(Map<String, String> keysAndValues, ToLongFunction<String> heldSince) {}
 
         /** Reports that these keys have been written. */
         default void wrote(Map<String, String> keysAndValues) {}
@@ -108,6 +111,9 @@ public final class LeasedKeys {
 
     /** The keys that were last written completely, until their lease is revoked. */
     private Map<String, String> written = Map.of();
+
+    /** The revision of the last write. */
+    private long writtenAt;
 
     private volatile Set<String> denied = Set.of();
     /** When the denied keys were last tried, as {@link System#nanoTime()}. */
@@ -309,7 +315,7 @@ public final class LeasedKeys {
     private Map<String, String> desiredAfterReview() {
         while (true) {
             Map<String, String> all = desired;
-            owner.writing(all);
+            owner.writing(all, key -> written.containsKey(key) ? writtenAt : 0);
             if (all.equals(desired)) {
                 return all;
             }
@@ -448,7 +454,7 @@ public final class LeasedKeys {
             keys.subList(from, Math.min(keys.size(), from + EtcdTransaction.MOST))
                     .forEach(key -> puts.put(key, all.get(key), id()));
             try {
-                puts.commit();
+                writtenAt = puts.commit().revision();
                 isUsed = true;
                 etcd.wrote();
             } catch (RollcallException e) {

@@ -24,9 +24,11 @@ public final class SwitchGuard {
     /**
      * Returns the key that has the traffic, if writing this key would displace it. It returns nothing if etcd denies the read.
      *
+     * @param heldSince the revision of this key's last write if only its lease was lost, and otherwise 0. An older key has not taken
+     *     over. It can be one that the restore of a backup has brought back, and whose member no longer exists.
      * @throws RollcallException if etcd cannot be read
      */
-    public static Optional<MemberKey> displacedBy(EtcdConnection etcd, ConfigPath path, MemberKey own) {
+    public static Optional<MemberKey> displacedBy(EtcdConnection etcd, ConfigPath path, MemberKey own, long heldSince) {
         try {
             Optional<EtcdEntry> single = newest(path, etcd.all(folder(path, own, MemberClass.SINGLE)));
             if (single.isEmpty() && !isSingle(own)) {
@@ -38,6 +40,7 @@ public final class SwitchGuard {
                             List.of(single, multiple).stream()
                                     .flatMap(Optional::stream)
                                     .toList())
+                    .filter(entry -> entry.modRevision() > heldSince)
                     .flatMap(entry -> parse(path, entry))
                     .filter(winner -> !winner.equals(own) && (isSingle(own) || isSingle(winner)));
         } catch (RollcallException e) {

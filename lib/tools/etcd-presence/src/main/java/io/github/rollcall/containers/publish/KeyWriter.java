@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -152,8 +153,8 @@ public final class KeyWriter {
             }
 
             @Override
-            public void writing(Map<String, String> keysAndValues) {
-                giveUpReplaced(subject, keysAndValues);
+            public void writing(Map<String, String> keysAndValues, ToLongFunction<String> heldSince) {
+                giveUpReplaced(subject, keysAndValues, heldSince);
             }
 
             @Override
@@ -191,7 +192,7 @@ public final class KeyWriter {
     }
 
     /** Gives up the keys that have been written before, and would now take the traffic from another member. */
-    private void giveUpReplaced(String subject, Map<String, String> keys) {
+    private void giveUpReplaced(String subject, Map<String, String> keys, ToLongFunction<String> heldSince) {
         Map<Announcement, String> repeated = new HashMap<>();
         synchronized (this) {
             announcedAmong(keys).forEach((announcement, value) -> {
@@ -200,7 +201,8 @@ public final class KeyWriter {
                 }
             });
         }
-        repeated.keySet().removeIf(announcement -> !isReplaced(announcement));
+        repeated.keySet()
+                .removeIf(announcement -> !isReplaced(announcement, heldSince.applyAsLong(announcement.key())));
         if (!repeated.isEmpty()) {
             supersede(subject, repeated, repeated.keySet());
         }
@@ -223,16 +225,17 @@ public final class KeyWriter {
         return announced;
     }
 
-    private boolean isReplaced(Announcement announcement) {
-        return SwitchGuard.displacedBy(etcd, announcement.path(), announcement.member())
+    private boolean isReplaced(Announcement announcement, long heldSince) {
+        return SwitchGuard.displacedBy(etcd, announcement.path(), announcement.member(), heldSince)
                 .isPresent();
     }
 
     /** Gives up the keys that lbmanager deleted in a switch. All other deleted keys are written again. */
     private void keysDeleted(String subject, Map<String, String> deleted) {
         Map<Announcement, String> switched = announcedAmong(deleted);
-        Set<Announcement> replaced =
-                switched.keySet().stream().filter(this::isReplaced).collect(Collectors.toSet());
+        Set<Announcement> replaced = switched.keySet().stream()
+                .filter(announcement -> isReplaced(announcement, 0))
+                .collect(Collectors.toSet());
         // A key of class multiple is also deleted in a switch, when its load balancer changes to class single.
         switched.keySet().removeIf(announcement -> !announcement.isSingle() && !replaced.contains(announcement));
         if (switched.size() < deleted.size()) {

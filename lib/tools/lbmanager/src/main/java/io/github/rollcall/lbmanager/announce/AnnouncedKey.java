@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The key of {@code announce}, under a lease. Once another client has deleted the key, it is never written again, because that
- * would undo a purge or a switch-over. For the same reason, only its first write may displace another member's key. No method blocks except {@link #close}. It is thread-safe.
+ * would undo a purge or a switch-over. For the same reason, only its first write may begin a switch-over. No method blocks except {@link #close}. It is thread-safe.
  */
 @NullMarked
 public final class AnnouncedKey {
@@ -83,9 +84,13 @@ public final class AnnouncedKey {
             private volatile boolean wasWritten;
 
             @Override
-            public void writing(Map<String, String> keys) {
+            public void writing(Map<String, String> keys, ToLongFunction<String> heldSince) {
                 if (wasWritten && !keys.isEmpty()) {
-                    SwitchGuard.displacedBy(etcd, ConfigPath.of(configPath), MemberKey.parse(text))
+                    SwitchGuard.displacedBy(
+                                    etcd,
+                                    ConfigPath.of(configPath),
+                                    MemberKey.parse(text),
+                                    heldSince.applyAsLong(etcdKey))
                             .ifPresent(_ -> giveUp(State.REPLACED));
                 }
             }
