@@ -6,6 +6,7 @@ import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Programs;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +27,11 @@ class CommandLinesTest {
         for (String name : new String[] {"job", "job=2"}) {
             Programs.write(folder.resolve(name), "#!/bin/sh\nprintf '[%s]' \"$MODE\" \"$@\" >" + folder + "/ran\n");
         }
+        Files.writeString(
+                folder.resolve("job.env"),
+                "# Settings\nLATEST=$(yes | head -1)\n\nexport LATEST\nyes no | head -1\nA=b\n");
+        Files.writeString(folder.resolve("job.check"), "yes ERROR | grep -q ERROR\n");
+        Files.writeString(folder.resolve("job.branch"), "yes ERROR | grep -q ERROR || " + folder + "/job\n");
     }
 
     private Run run(String... command) {
@@ -81,7 +87,12 @@ class CommandLinesTest {
                 "echo a | cat && [ $LINENO = 1 ] && JOB",
                 "[[ ab =~ (b) ]]; yes | head -1 || true; [ ${BASH_REMATCH[1]} = b ] && JOB",
                 "set -eu; yes | head -1 || true; JOB",
-                "set -eu; echo a | cat; JOB"
+                "set -eu; echo a | cat; JOB",
+                "(first=$(yes | head -1); JOB) || echo alert",
+                "{ first=$(yes | head -1); if [ $first = y ]; then JOB; fi; } || echo alert",
+                "for n in 1 2; do yes; done | head -1 || true; JOB",
+                "{ yes && yes; } | head -1 || true; JOB",
+                ". JOB.env && JOB 2>&1 | cat"
             })
     void aLineRuns(String line) {
         Run run = run(line);
@@ -110,7 +121,12 @@ class CommandLinesTest {
                 "(yes ERROR | grep -q ERROR) && JOB || true",
                 "until yes ERROR | grep -q ERROR; do JOB; break; done",
                 "yes ERROR | grep -q ERROR; yes ERROR | grep -q ERROR || JOB",
-                "yes | head -1; yes ERROR | grep -q ERROR || JOB"
+                "yes | head -1; yes ERROR | grep -q ERROR || JOB",
+                "echo a; (yes ERROR | grep -q ERROR) || JOB",
+                "found=$(yes ERROR | grep -m1 ERROR) || JOB",
+                "{ first=$(yes | head -1); (yes ERROR | grep -q ERROR) || JOB; } || true",
+                ". JOB.check || JOB | cat",
+                ". JOB.branch && echo a | cat"
             })
     void aClosedPipeNeverChoosesABranch(String line) {
         Run run = run(line);

@@ -26,7 +26,12 @@ final class ClosedPipeGuard {
      *   <li>In Bash's own listing of the line, a plain semicolon or {@code || true} follows the pipe. Bash runs no trap on ERR in a
      *       group that is tested, and the line may have replaced that trap. Its own trap must not be inherited by subshells.
      *   <li>The pipe is inside a subshell or a function, which {@code || true} follows.
+     *   <li>The failed command is an assignment such as {@code A=$(ls | head -1)}, and the listing shows that the next command follows it
+     *       directly. Bash runs no trap for a subshell, so a subshell in between could be the command that has failed.
+     *   <li>The failed command has no pipe of its own, and the line has no subshell. Cron's shell sees that failure too.
      * </ul>
+     *
+     * <p>In a file that the line reads with {@code .}, the listing of that file applies.
      *
      * <p>The guard runs the line's own trap on EXIT itself, because Bash may already be starting that trap.
      */
@@ -38,6 +43,11 @@ final class ClosedPipeGuard {
               rest=${rollcall_line//"$pipe;"$'\\n'}; rest=${rest//"$pipe || true"}; rest=${rest//"$pipe || :"};
               [[ $rest != "$rollcall_line" && $rest != *"$pipe"* ]];
             };
+            rollcall_is_harmless_command() {
+              local line=${rollcall_line//$'\\n'};
+              [[ $line = *"$1"* && $line != *"| $1"* ]] || return 1;
+              [[ $1 != *"|"* && $line != *" )"* ]] || [[ $line = *"$1;"*( )?(if |while |until )"$BASH_COMMAND"* ]];
+            };
             rollcall_check() {
               local -; set +a;
               local status failure=0 first=${rollcall_earlier-} last=${rollcall_command-};
@@ -45,8 +55,11 @@ final class ClosedPipeGuard {
               for status in "${@:1:$#-1}"; do [ "$status" = 0 ] || failure=$status; done;
               [[ $failure = 141 && -o pipefail && ( $# = 2 || $status = 0 ) ]] || { rollcall_may_branch() { return 0; }; return 0; };
               rollcall_may_branch || return 0;
+              [[ ${FUNCNAME[1]-} != source || ! -f ${BASH_SOURCE[1]} ]] ||
+                local rollcall_line=$(eval "rollcall_listed() { $(<"${BASH_SOURCE[1]}")"$'\\n}'; declare -f rollcall_listed);
               if [ $# = 2 ];
-              then [[ ( $BASH_COMMAND = true || $BASH_COMMAND = : ) && $rollcall_line = *"|| $BASH_COMMAND"* && $rollcall_line != *") &&"* ]];
+              then [[ ( $BASH_COMMAND = true || $BASH_COMMAND = : ) && $rollcall_line = *"|| $BASH_COMMAND"* && $rollcall_line != *") &&"* ]] ||
+                rollcall_is_harmless_command "$last";
               else rollcall_is_untested "$first" "$last";
               fi && { rollcall_may_branch() { return 1; }; return 0; };
               return 1;
