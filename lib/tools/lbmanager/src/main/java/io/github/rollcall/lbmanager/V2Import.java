@@ -130,18 +130,12 @@ public final class V2Import {
 
     private void follow(V2Mirror mirror) {
         OutageLog outage = new OutageLog(log);
-        Consumer<Step> report = step -> log.info(
-                verb(step.action()),
-                "key",
-                step.key().name(),
-                "reason",
-                step.reason().isEmpty() ? null : step.reason());
         try {
             Comparison last = RetryPolicies.SERVICE.retry(
                     RollcallException::isTransient,
                     shutdown::sleepUnlessStopped,
                     outage,
-                    () -> synchronize(mirror, Order.UNKNOWN, report));
+                    () -> synchronize(mirror, Order.UNKNOWN, this::logStep));
             log.info("following", "v2_keys", last.v2().size());
             while (shutdown.sleepUnlessStopped(
                     client.awaitChange(last.index(), RESYNC) ? BETWEEN_PASSES : AFTER_FAILED_WATCH)) {
@@ -149,12 +143,21 @@ public final class V2Import {
                         failure -> !shutdown.isRequested(),
                         shutdown::sleepUnlessStopped,
                         outage,
-                        () -> synchronize(mirror, Order.V2_IS_NEWER, report));
+                        () -> synchronize(mirror, Order.V2_IS_NEWER, this::logStep));
             }
         } catch (RuntimeException | Error e) {
             if (e instanceof Error || !shutdown.isRequested()) {
                 shutdown.fail(e);
             }
+        }
+    }
+
+    private void logStep(Step step) {
+        Object[] details = {"key", step.key().name(), "reason", step.reason().isEmpty() ? null : step.reason()};
+        if (step.action() == Action.KEEP) {
+            log.warn("kept, so its member stays registered; see docs/import-v2.md#what-is-copied", details);
+        } else {
+            log.info(verb(step.action()), details);
         }
     }
 
