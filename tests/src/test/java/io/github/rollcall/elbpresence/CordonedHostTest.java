@@ -330,4 +330,37 @@ class CordonedHostTest {
 
         assertThat(logOf(0, API, ElbPresenceService::registerOnly)).doesNotContain("warning");
     }
+
+    @Test
+    void aFailedPollUnderACordonIsNotRetried() {
+        tags.cordon(Cordons.ofInstance());
+        runFor(ofSeconds(61), API);
+        int before = aws.calls(READ).size();
+        aws.fail(READ, "Throttling", ofMinutes(5));
+
+        time.sleep(ofMinutes(5));
+
+        assertThat(aws.calls(READ)).hasSize(before + 20);
+        assertThat(registrations()).isZero();
+    }
+
+    @Test
+    void registerOnlyReadsTheCordonAgainAfterAShortDrain() {
+        ips.deregistrationDelay(ofSeconds(5)).with(ADDRESS).deregister(new Member(ADDRESS, null));
+        time.after(ofSeconds(1), () -> tags.cordon(Cordons.ofInstance()));
+
+        logOf(75, "--target-group ips", ElbPresenceService::registerOnly);
+
+        assertThat(registrations()).isZero();
+    }
+
+    @Test
+    void theHealthOfACordonedMemberIsReadUntilItsDrainHasEnded() {
+        tags.cordon(Cordons.ofInstance());
+        api.with(ID).deregister(new Member(ID, null));
+
+        runFor(ofMinutes(10), API);
+
+        assertThat(aws.calls("DescribeTargetHealth").getLast().time()).isBetween(ofSeconds(30), ofSeconds(50));
+    }
 }

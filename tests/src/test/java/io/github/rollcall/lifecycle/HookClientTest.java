@@ -188,4 +188,17 @@ class HookClientTest {
 
         assertThat(instance.state()).isEqualTo("Terminating:Proceed");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWrongTerminationHookNoticesWhetherTheInstanceWaits(boolean isWaiting) {
+        HookClient mistyped = client(Hook.Kind.TERMINATION, "drian");
+        if (isWaiting) {
+            instance.terminate();
+        }
+
+        mistyped.step(TargetState.IN_SERVICE, IN_SERVICE);
+
+        assertThat(mistyped.wasAwaited()).isEqualTo(isWaiting);
+    }
 }

@@ -145,4 +145,10 @@ class HookRulesTest {
 
         assertThat(calls).containsExactly("heartbeat", "check", "heartbeat", "heartbeat", "check");
     }
+
+    @ParameterizedTest
+    @CsvSource({"Pending:Wait, false", "InService, false", "Terminating:Wait, true", "Terminating:Proceed, false"})
+    void onlyAnInstanceThatLeavesAwaitsATerminationHook(String state, boolean awaits) {
+        assertThat(HookRules.awaitsTerminationHook(state)).isEqualTo(awaits);
+    }
 }

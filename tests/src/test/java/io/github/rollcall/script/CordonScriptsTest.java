@@ -10,9 +10,11 @@ import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.Balancer.State;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.script.SimulatedScripts.Result;
+import io.github.rollcall.script.internal.balancer.ScriptClock;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
@@ -529,5 +531,155 @@ class CordonScriptsTest {
         }));
 
         assertThat(log).doesNotContain("warning");
+    }
+
+    @Test
+    void anAddressOfNoInstanceIsOutDuringTheBlock() {
+        Balancer pods = aws.ipTargetGroup("pods").with("10.0.0.1", "10.0.0.2");
+        List<Registration> first = List.of(Registration.of("tg/pods", "10.0.0.1", 8080));
+
+        ends(
+                0,
+                world.run(rc -> rc.whileOut(
+                        first, TIMEOUT, () -> assertThat(pods.state("10.0.0.1")).isEqualTo(State.ABSENT))));
+
+        assertThat(pods.state("10.0.0.1")).isEqualTo(State.HEALTHY);
+        // The repair for a member that was registered again would also take it out, but a minute later.
+        assertThat(aws.calls("DeregisterTargets").getFirst().time()).isLessThan(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void theProgressNamesTheWaitsForAPartnerAndForTheCordon() {
+        aws.lag(Duration.ZERO)
+                .targetGroup("pair")
+                .with("i-8")
+                .healthyAfter(Duration.ofSeconds(30))
+                .register(new Member("i-9", 8080));
+        List<String> subjects = new ArrayList<>();
+
+        ends(0, world.runProcess(SimulatedScripts.OPERATOR, process -> {
+            ScriptClock clock =
+                    new ScriptClock(process.clock().time(), process.clock().pause(), subjects::add);
+            new ScriptRegistrations(process.aws(), clock, Optional::empty).whileOut("i-8", TIMEOUT, () -> {});
+        }));
+
+        assertThat(subjects).containsSubsequence("another member", "the cordon", "the drain");
+    }
+
+    @Test
+    void anUnhealthyMemberStaysOutAlthoughItsPartnerLeavesDuringTheDrain() {
+        Balancer pair =
+                aws.lag(Duration.ZERO).targetGroup("pair").with("i-8", "i-9").failHealthChecks("i-8");
+        world.simulation.after(Duration.ofMinutes(1), () -> pair.deregister(new Member("i-9", 8080)));
+
+        ends(0, world.run(rc -> rc.takeOut("i-8")));
+
+        assertThat(pair.state("i-8")).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void aMemberThatWasListedAsHealthyMustReturnToServiceAlthoughItHasFailedSince() {
+        List<Registration> first = world.open().members("tg/api").subList(0, 1);
+        api.failHealthChecks("i-1");
+        settle();
+
+        ends(0, world.run(rc -> rc.takeOut(first, TIMEOUT)));
+
+        assertThat(aws.instance("i-1").cordons())
+                .flatMap(Cordon::members)
+                .singleElement()
+                .matches(Cordon.Removed::wasHealthy);
+    }
+
+    @Test
+    void aMemberThatWasListedAsUnhealthyMustReturnToServiceIfItHasRecovered() {
+        api.failHealthChecks("i-1");
+        settle();
+        List<Registration> first = world.open().registrations("i-1");
+        api.passHealthChecks("i-1");
+        world.simulation.sleep(Duration.ofMinutes(1));
+
+        ends(0, world.run(rc -> rc.takeOut(first, TIMEOUT)));
+
+        assertThat(aws.instance("i-1").cordons())
+                .flatMap(Cordon::members)
+                .singleElement()
+                .matches(Cordon.Removed::wasHealthy);
+    }
+
+    @Test
+    void aLateResponseDoesNotBringBackAnAddressThatWasListedAsDraining() {
+        Balancer pods = aws.lag(Duration.ofSeconds(9)).ipTargetGroup("pods").with("10.0.0.1", "10.0.0.2");
+        pods.deregister(new Member("10.0.0.1", 8080));
+        List<Registration> listed =
+                List.of(new Registration("tg/pods", "10.0.0.1", 8080, MemberHealth.State.DRAINING, ""));
+
+        ends(0, world.run(rc -> rc.whileOut(listed, TIMEOUT, () -> {})));
+
+        assertThat(aws.calls("RegisterTargets")).isEmpty();
+    }
+
+    @Test
+    void aPartnerThatItsKilledBlockHasNotDeregisteredStillCovers() {
+        aws.targetGroup("pair").with("i-8", "i-9");
+        aws.instance("i-9").cordon(ofKilledBlock(Placement.inGroup("pair", "i-9", 8080)));
+        settle();
+
+        ends(0, world.run(rc -> rc.takeOut("i-8")));
+    }
+
+    @Test
+    void aPartnerThatAKilledBlockHasDeregisteredIsNamedWithItsRemedy() {
+        aws.targetGroup("pair").with("i-8");
+        aws.instance("i-9").cordon(ofKilledBlock(Placement.inGroup("pair", "i-9", 8080)));
+        settle();
+
+        assertThat(ends(75, world.run(rc -> rc.takeOut("i-8")))).contains("i-9:8080 is cordoned by", "put-back i-9");
+    }
+
+    private static Cordon ofKilledBlock(Placement... members) {
+        Cordon whole = Cordons.ofInstance(members);
+        return new Cordon(
+                whole.id(),
+                Cordon.Kind.TEMPORARY,
+                whole.state(),
+                whole.scope(),
+                whole.origin(),
+                Optional.of(Instant.EPOCH),
+                whole.members());
+    }
+
+    @Test
+    void aMemberThatSomebodyElseHadDeregisteredIsNotListedAsLeftOut() {
+        Cordon.Removed retired = new Cordon.Removed(Placement.inGroup("api", "i-4", 8080), Cordon.Was.ABSENT);
+        aws.instance("i-4").cordon(ofKilledBlock().with(List.of(retired)));
+        settle();
+
+        assertThat(world.open().members("tg/api")).map(Registration::id).containsExactly("i-1", "i-2", "i-3");
+        assertThat(world.open().leftOut("tg/api")).isEmpty();
+    }
+
+    @Test
+    void aMemberThatHasReturnedAfterItsScriptDiedKeepsItsPlaceInTheList() {
+        aws.instance("i-3")
+                .cordon(ofKilledBlock(Placement.inGroup("api", "i-3", 8080))
+                        .with(Cordon.State.RETURNING, Optional.of(Instant.EPOCH)));
+        settle();
+
+        assertThat(world.open().members("tg/api")).map(Registration::id).containsExactly("i-1", "i-2", "i-3");
+    }
+
+    @Test
+    void aRollOfAGroupStartsWithTheHostWhoseReturnDidNotFinish() {
+        List.of("i-1", "i-2", "i-3").forEach(id -> aws.group("api").instance(id).launch());
+        aws.instance("i-3")
+                .cordon(ofKilledBlock(Placement.inGroup("api", "i-3", 8080))
+                        .with(Cordon.State.RETURNING, Optional.of(Instant.EPOCH)));
+        settle();
+        List<String> deployed = new ArrayList<>();
+
+        ends(0, world.roll("asg/api", TIMEOUT, deployed::add));
+
+        assertThat(deployed).containsExactly("i-3", "i-1", "i-2");
     }
 }

@@ -156,4 +156,12 @@ class SlotShiftTest {
                     .hasSize(1);
         }
     }
+
+    @Test
+    void aSlotThatIsNoLongerThanTheSavingNeverShifts() {
+        Instant summer = Instant.parse("2027-07-01T12:30:00Z");
+
+        assertThat(SlotShift.at(summer, "job", SlotLength.parse("1h"), ZoneOffset.UTC, LONDON, GRACE))
+                .isEmpty();
+    }
 }

@@ -373,4 +373,14 @@ class CordonedMembersTest {
         assertThat(aws.calls(READ)).hasSize(lists + 24);
         assertThat(aws.calls("DescribeTargetHealth")).hasSize(reads + 2);
     }
+
+    @Test
+    void aCordonedInstanceWithAKeyForANewPortDoesNotKeepItsOldPort() {
+        takeOut("i-a");
+        serve(API + "i-a:32768", API + "i-b");
+        api.register(new Member("i-a", null));
+        aws.instance("i-a").deleteCordons();
+        time.sleep(WHILE);
+        assertThat(api.registered()).containsExactlyInAnyOrder(new Member("i-a", 32768), new Member("i-b", 8080));
+    }
 }

@@ -9,7 +9,9 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId.Kind;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.MemberClass;
+import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +29,7 @@ class PlannerTest {
     private Duration switchTimeout;
     private boolean acceptsReset;
     private String hold;
+    private Health health = new Health.Unread();
 
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -96,6 +99,28 @@ class PlannerTest {
         assertThat(next.getClass().getSimpleName()).isEqualTo(step);
     }
 
+    @ParameterizedTest
+    @CsvSource({"77, Deregister", "69, Fail"})
+    void onlyADeniedReadOfTheHealthRemovesAMemberWithoutWaiting(int exit, String step) {
+        switchTimeout = Duration.ofMinutes(10);
+        health = new Health.Failed(new RollcallException(exit, "cannot read the health"));
+
+        Step next = next(Optional.of(ManagedRecord.EMPTY), "i-1 i-2", keys(MemberClass.MULTIPLE, "i-1"));
+
+        assertThat(next.getClass().getSimpleName()).isEqualTo(step);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"77, ''", "69, i-1"})
+    void onlyADeniedReadOfTheHealthForgetsTheNewMembers(int exit, String stillNew) {
+        Health failed = new Health.Failed(new RollcallException(exit, "cannot read the health"));
+
+        NewMembers after =
+                NewMembers.NONE.with(members("i-1"), Instant.EPOCH).after(failed, members("i-1"), Instant.EPOCH);
+
+        assertThat(after.members()).isEqualTo(members(stillNew));
+    }
+
     private Step next(Optional<ManagedRecord> record, String registered, DesiredMembers keys) {
         LoadBalancerState state =
                 new LoadBalancerState(new LoadBalancerId(kind, "us-east-1", "web"), InstantSource.system());
@@ -104,15 +129,7 @@ class PlannerTest {
         state.readFinished(state.readStarted(), actual);
         return new Planner(new ChangeRules(policy, 0, "100%", switchTimeout, acceptsReset), Optional.empty())
                 .next(new Situation(
-                        state.snapshot(),
-                        keys,
-                        Set.of(),
-                        Set.of(),
-                        hold,
-                        new Health.Unread(),
-                        Optional.empty(),
-                        0,
-                        state.now()));
+                        state.snapshot(), keys, Set.of(), Set.of(), hold, health, Optional.empty(), 0, state.now()));
     }
 
     private static ManagedRecord record(String existing, String retiring) {

@@ -12,6 +12,7 @@ import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.internal.Wakeup;
 import java.time.Duration;
 import java.util.HashMap;
@@ -246,6 +247,7 @@ class KeyObserverTest {
                 assertThat(observer.awaitSettled(parse(TARGET), tenMinutes())).isFalse());
 
         assertThat(log).containsOnlyOnce("cannot check whether a cordon");
+        assertThat(aws.calls("DescribeInstances")).hasSize(2);
     }
 
     @Test
@@ -254,5 +256,40 @@ class KeyObserverTest {
 
         assertThat(observer.awaitSettled(parse(TARGET), tenMinutes())).isTrue();
         assertThat(aws.calls("DescribeInstances")).isEmpty();
+    }
+
+    @Test
+    void aFailedReadOfCordonsIsRepeatedEveryMinuteAndLoggedOnce() {
+        aws.fail("DescribeInstances", "ServiceUnavailable", Duration.ofMinutes(3));
+        aws.instance("i-1").cordon(Cordons.ofInstance());
+
+        String log = InProcess.logOf(() ->
+                assertThat(observer.awaitSettled(parse(TARGET), tenMinutes())).isTrue());
+
+        assertThat(log).containsOnlyOnce("cannot check whether a cordon");
+        assertThat(time.elapsed())
+                .isBetween(Duration.ofMinutes(3), Duration.ofMinutes(4).plusSeconds(30));
+    }
+
+    @Test
+    void aCordonIsAlsoSeenThroughTheLinger() {
+        aws.instance("i-1").cordon(Cordons.ofInstance());
+        MemberSource source = KeyLinger.byTarget().learningFrom(new AwsMemberSource(aws.clients("host", 2)));
+
+        assertThat(source.cordon(MemberKey.parse(TARGET))).contains(Cordons.ofInstance());
+    }
+
+    @Test
+    void onlyAChangeWhoseStatusCannotBeRequestedHasAFixedWait() {
+        List<Propagation> fixed = List.of(new Propagation.Unidentified(0), new Propagation.Unobservable(0));
+        List<Propagation> over = List.of(new Propagation.Complete(), new Propagation.Presumed());
+        Propagation pending = new Propagation.Pending(0, "C1");
+
+        assertThat(fixed).allMatch(Propagation::isFixedWait).noneMatch(Propagation::isOver);
+        assertThat(over).allMatch(Propagation::isOver).noneMatch(Propagation::isFixedWait);
+        assertThat(over)
+                .allMatch(one ->
+                        one.next(Optional::empty, _ -> false, 0, Log.of("test")).equals(one));
+        assertThat(pending.isOver() || pending.isFixedWait()).isFalse();
     }
 }

@@ -242,4 +242,18 @@ class CordonTest {
         assertThat(cordon.origin().owner()).isEqualTo("first");
         assertThat(cordon.run(NOW)).isEqualTo(Run.FINISHED);
     }
+
+    @Test
+    void noListOfMembersExceedsTheLengthOfATag() {
+        // The first name moves the end of each later entry across the limit, one character at a time.
+        for (int length = 1; length <= 32; length++) {
+            List<Removed> members = Stream.concat(
+                            Stream.of(Placement.inGroup("n".repeat(length), ID, 80)),
+                            IntStream.range(8000, 8020).mapToObj(port -> Placement.inGroup("web", ID, port)))
+                    .map(member -> new Removed(member, true))
+                    .toList();
+
+            assertThat(CordonTags.members(ID, "5f0c1a2b", members).values()).allMatch(value -> value.length() <= 256);
+        }
+    }
 }
