@@ -3,8 +3,10 @@ package io.github.rollcall.aws;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.Bundles;
 import io.github.rollcall.harness.SignInServices;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.tests.Packed;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -98,8 +101,12 @@ class SignInProcessTest extends SignInScene {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anInstalledCommandAndABundleRefreshBothSignIns(boolean isBundle) throws IOException {
-        ToolRunner tool = here(isBundle ? ToolRunner.bundled("clustercron") : ToolRunner.installed("clustercron"));
+    void anInstalledCommandAndABundleRefreshBothSignIns(boolean isBundle, @TempDir Path unpacked) throws IOException {
+        ToolRunner tool = here(
+                isBundle
+                        ? Bundles.command(
+                                "clustercron", Bundles.unpack("clustercron", Packed.bundles("clustercron"), unpacked))
+                        : ToolRunner.installed("clustercron"));
         for (String profile : new String[] {"session", "console"}) {
             signIn(profile, EXPIRED);
             faults.add(new Fault(400, "LoadBalancerNotFound"));
