@@ -153,15 +153,18 @@ class ManualRunRunbookTest extends RunbookScene {
         repeatTheJob(setUpAndFail("etcd"));
     }
 
-    /** Lets a scheduled run fail, and returns the command that shows the history. Its slot is over before the next run. */
+    /** Lets a scheduled run fail, and returns the command that shows the history. Later runs have a new slot, which is free. */
     private String setUpAndFail(String store) throws IOException {
         String etcd = "ETCDCTL_ENDPOINTS=http://etcd.example.com:2379";
         new Guide("../clustercron.md")
                 .with("s3://BUCKET/PREFIX", store + "\n" + etcd)
-                .with("--slot 1h", "--slot 2s --aws-timeout 30s")
+                .with("--slot 1h", "--slot 1h --aws-timeout 30s")
                 .run(guest, "cat > /etc/default/clustercron-report");
         fireTheTimer();
-        guest.sh("sed -i 's/--slot 2s/--slot 438000h/' /etc/default/clustercron-report");
+        assertThat(guest.sh("cat /run/runs")).hasLineCount(1);
+        // With the same command, the run in the earlier slot would also count for the new slot.
+        guest.sh(
+                "sed -i 's/--slot 1h/--slot 438000h/; /^CLUSTERCRON_COMMAND/s/$/ again/' /etc/default/clustercron-report");
         String history = etcd + " clustercron history report --store " + store;
         assertThat(states(history)).containsExactly("failed -");
         return history;
