@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Remembers which container has announced which key, and which of these keys were superseded in a switch. A superseded key is not
  * written again until the container is restarted, because writing it would switch the load balancer back. Only the first write
- * after a container's start may displace another member's key.
+ * after a container's start may begin a switch-over.
  *
  * <p>This class does no I/O and is not thread-safe.
  */
