@@ -169,7 +169,7 @@ class Route53LimitsTest extends LbManagerFixture {
             DnsChanges changes =
                     new DnsChanges(new ManagerStateStore(connection, "/lbManager", UnaryOperator.identity()), now::get);
             Propagation unknownId = changes.poll(dns, name, new Propagation.Unidentified(0));
-            changes.replace(dns, name, Set.of(new Member("10.0.0.1", null)), Set.of());
+            changes.replace(dns, name, Set.of(new Member("10.0.0.1", null)), Set.of(), () -> true);
             Propagation denied = changes.poll(dns, name, unknownId);
             assertThat(unknownId).isInstanceOf(Propagation.Unidentified.class);
             assertThat(denied).isInstanceOf(Propagation.Unobservable.class);

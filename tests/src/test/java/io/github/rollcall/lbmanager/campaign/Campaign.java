@@ -39,6 +39,7 @@ final class Campaign implements AutoCloseable {
     /** A key that is younger than this may have been written after lbmanager last read etcd for a removal. */
     private static final Duration IN_FLIGHT = Duration.ofSeconds(5);
 
+    private static final Duration SLOW_RESPONSE = Duration.ofMillis(3_500);
     private static final Duration RECOVERY = Duration.ofMinutes(3);
 
     /**
@@ -222,8 +223,8 @@ final class Campaign implements AutoCloseable {
         isInOutage = true;
         Duration length = Duration.ofSeconds(120 + random.nextInt(1_680));
         Duration end = time.elapsed().plus(length);
-        List<Consumer<Duration>> faults = List.of(
-                aws::down, span -> aws.slow(Duration.ofMillis(3_500), span), aws::stallRegistrations, aws::staleReads);
+        List<Consumer<Duration>> faults =
+                List.of(aws::down, span -> aws.slow(SLOW_RESPONSE, span), aws::stallRegistrations, aws::staleReads);
         // With --policy owned, a stale read can end the ownership of a member. The reference states this limit.
         int kinds = policy == ChangeRules.Policy.OWNED ? faults.size() - 1 : faults.size();
         faults.get(random.nextInt(kinds)).accept(length);
@@ -242,6 +243,16 @@ final class Campaign implements AutoCloseable {
                 }
             }
             time.sleep(Duration.ofSeconds(1 + random.nextInt(60)));
+        }
+    }
+
+    /** Deletes the first key of each load balancer while AWS responds slowly, and writes it again after this time. */
+    void returnKeysWhileAwsIsSlow(Duration absence) {
+        aws.slow(SLOW_RESPONSE, Duration.ofMinutes(1));
+        for (Subject subject : subjects) {
+            String key = subject.folder() + subject.candidates().getFirst();
+            etcd.delete(key);
+            time.after(absence, () -> etcd.put(key));
         }
     }
 

@@ -95,6 +95,20 @@ class LbManagerCampaignTest {
         }
     }
 
+    /** Two requests remove an address: one reads the record set, and one changes it. */
+    @Test
+    void aKeyThatReturnsBeforeTheLastRequestOfItsRemovalKeepsItsMember() {
+        run(0, 1, 3, campaign -> {
+            campaign.announceAll();
+            campaign.recover();
+            for (int absence = 1; absence <= 12; absence++) {
+                campaign.returnKeysWhileAwsIsSlow(Duration.ofSeconds(absence));
+                campaign.recover();
+            }
+            assertThat(campaign.removals()).isPositive();
+        });
+    }
+
     @Test
     void aRecordWhoseCreationWasNotConfirmedIsDeleted() {
         run(0, 1, 2, campaign -> {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,12 +55,15 @@ class DnsReconcilerTest {
         }
 
         @Override
-        public Optional<String> replace(LoadBalancerId name, Set<Member> add, Set<Member> remove) {
+        public Result replace(LoadBalancerId name, Set<Member> add, Set<Member> remove, BooleanSupplier isWanted) {
             beforeChange.run();
+            if (!isWanted.getAsBoolean()) {
+                return new Result.Outdated();
+            }
             members.removeAll(remove);
             members.addAll(add);
             changes.add("+" + add.size() + " -" + remove.size());
-            return Optional.of("C" + changes.size());
+            return new Result.Applied(Optional.of("C" + changes.size()));
         }
 
         @Override
@@ -219,6 +223,21 @@ class DnsReconcilerTest {
         assertThat(reconcile()).isPresent();
 
         assertThat(zone.changes).isEmpty();
+    }
+
+    /** In a full record set, the removal is part of an addition. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, Capacity.RECORD_SET})
+    void aKeyThatReturnsWhileTheRecordsAreReadKeepsItsAddress(int size) {
+        listed(ipv4(0, size));
+        put("multiple", ipv4(1, size == Capacity.RECORD_SET ? size : size - 1));
+        zone.beforeChange = () -> put("multiple", ipv4(0, 1));
+
+        assertThat(reconcile()).isPresent();
+
+        assertThat(zone.changes).isEmpty();
+        assertThat(state.snapshot().observation().known().orElseThrow().members())
+                .isEqualTo(zone.members);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.github.rollcall.loadbalancer.Member;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** The operations that only domain names have. Methods block and fail like those of {@link LoadBalancerApi}. */
@@ -12,12 +13,26 @@ public interface DnsApi extends LoadBalancerApi {
     /** The TTL of the record sets that lbmanager writes, unless {@code --dns-ttl} is given. */
     Duration DEFAULT_TTL = Duration.ofSeconds(60);
 
+    /** The result of {@link #replace}. */
+    sealed interface Result {
+        /**
+         * The records have the requested addresses.
+         *
+         * @param changeId empty if the records were already correct
+         */
+        record Applied(Optional<String> changeId) implements Result {}
+
+        /** The change was no longer wanted, and was not sent. */
+        record Outdated() implements Result {}
+    }
+
     /**
      * Adds and removes addresses in one change.
      *
-     * @return the ID of the change, or empty if the records were already correct
+     * @param isWanted is called after the wait for the zone and the read of the records, possibly on another thread. It must
+     *     not block.
      */
-    Optional<String> replace(LoadBalancerId name, Set<Member> add, Set<Member> remove);
+    Result replace(LoadBalancerId name, Set<Member> add, Set<Member> remove, BooleanSupplier isWanted);
 
     /** Rewrites the record sets of a name that do not have the configured TTL. */
     void updateTtl(LoadBalancerId name);

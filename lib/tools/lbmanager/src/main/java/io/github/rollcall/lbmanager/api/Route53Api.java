@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,8 @@ import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
 final class Route53Api implements DnsApi {
     private static final int PAGE = 300;
     /** An edit that waits for its zone. */
-    private record Request(LoadBalancerId name, NameRecords.Edit edit, CompletableFuture<Optional<String>> changeId) {}
+    private record Request(
+            LoadBalancerId name, NameRecords.Edit edit, BooleanSupplier isWanted, CompletableFuture<Result> result) {}
 
     private final Route53Client client;
     private final Duration ttl;
@@ -112,13 +114,13 @@ final class Route53Api implements DnsApi {
     }
 
     @Override
-    public Optional<String> replace(LoadBalancerId name, Set<Member> add, Set<Member> remove) {
-        return submit(name, new NameRecords.Edit.Addresses(add, remove));
+    public Result replace(LoadBalancerId name, Set<Member> add, Set<Member> remove, BooleanSupplier isWanted) {
+        return submit(name, new NameRecords.Edit.Addresses(add, remove), isWanted);
     }
 
     @Override
     public void updateTtl(LoadBalancerId name) {
-        submit(name, new NameRecords.Edit.Ttl());
+        submit(name, new NameRecords.Edit.Ttl(), () -> true);
     }
 
     @Override
@@ -126,8 +128,8 @@ final class Route53Api implements DnsApi {
         return Route53Reads.isInSync(client, changeId);
     }
 
-    private Optional<String> submit(LoadBalancerId name, NameRecords.Edit edit) {
-        Request request = new Request(name, edit, new CompletableFuture<>());
+    private Result submit(LoadBalancerId name, NameRecords.Edit edit, BooleanSupplier isWanted) {
+        Request request = new Request(name, edit, isWanted, new CompletableFuture<>());
         BlockingQueue<Request> queue = zones.computeIfAbsent(name.zone(), zone -> new LinkedBlockingQueue<>());
         queue.add(request);
         synchronized (queue) {
@@ -138,7 +140,7 @@ final class Route53Api implements DnsApi {
             }
         }
         try {
-            return request.changeId().join();
+            return request.result().join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RollcallException failure ? failure : e;
         }
@@ -149,7 +151,9 @@ final class Route53Api implements DnsApi {
         try {
             Map<LoadBalancerId, NameRecords> current =
                     read(all.stream().map(Request::name).collect(Collectors.toSet()));
-            List<Change> changes = all.stream()
+            List<Request> wanted =
+                    all.stream().filter(one -> one.isWanted().getAsBoolean()).toList();
+            List<Change> changes = wanted.stream()
                     .flatMap(one -> Objects.requireNonNull(current.get(one.name())).changes(one.edit(), ttl).stream())
                     .toList();
             Optional<String> lastId = Optional.empty();
@@ -159,7 +163,7 @@ final class Route53Api implements DnsApi {
                         .changeInfo());
             }
             for (Request one : all) {
-                one.changeId().complete(lastId);
+                one.result().complete(wanted.contains(one) ? new Result.Applied(lastId) : new Result.Outdated());
             }
         } catch (RollcallException e) {
             if (all.size() > 1 && !e.isTransient()) {
@@ -167,7 +171,7 @@ final class Route53Api implements DnsApi {
                 submitAll(zone, all.subList(0, all.size() / 2));
                 submitAll(zone, all.subList(all.size() / 2, all.size()));
             } else {
-                all.forEach(one -> one.changeId().completeExceptionally(e));
+                all.forEach(one -> one.result().completeExceptionally(e));
             }
         }
     }
@@ -210,12 +214,12 @@ final class Route53Api implements DnsApi {
 
         @Override
         public void register(List<Member> more) {
-            replace(id, Set.copyOf(more), Set.of());
+            replace(id, Set.copyOf(more), Set.of(), () -> true);
         }
 
         @Override
         public void deregister(List<Member> some) {
-            replace(id, Set.of(), Set.copyOf(some));
+            replace(id, Set.of(), Set.copyOf(some), () -> true);
         }
     }
 }

@@ -8,7 +8,9 @@ import io.github.rollcall.membership.internal.Propagation;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -24,16 +26,20 @@ public final class DnsChanges {
         this.nanoTime = nanoTime;
     }
 
-    /** Adds and removes addresses in one change, and records the ID of the change. */
-    public void replace(DnsApi dns, LoadBalancerId name, Set<Member> add, Set<Member> remove) {
+    /** Calls {@link DnsApi#replace}, and records the ID of the change. */
+    public DnsApi.Result replace(
+            DnsApi dns, LoadBalancerId name, Set<Member> add, Set<Member> remove, BooleanSupplier isWanted) {
         List<DnsChangeLog.Kind> kinds = Stream.of(DnsChangeLog.Kind.values())
                 .filter(kind -> !(kind == DnsChangeLog.Kind.ADDITION ? add : remove).isEmpty())
                 .toList();
         // The previous ID is deleted first, so a client that sees the result cannot mistake an older change for this
         // one.
         kinds.forEach(kind -> update(name, () -> store.removeDnsChange(kind, name)));
-        dns.replace(name, add, remove)
-                .ifPresent(id -> kinds.forEach(kind -> update(name, () -> store.saveDnsChange(kind, name, id))));
+        DnsApi.Result result = dns.replace(name, add, remove, isWanted);
+        if (result instanceof DnsApi.Result.Applied(Optional<String> changeId)) {
+            changeId.ifPresent(id -> kinds.forEach(kind -> update(name, () -> store.saveDnsChange(kind, name, id))));
+        }
+        return result;
     }
 
     /** An unreachable etcd must not prevent the change. Without the ID, a waiter falls back to the usual time. */

@@ -346,6 +346,11 @@ public final class LoadBalancerState {
         changes++;
     }
 
+    /** The change that was started has not been sent. */
+    synchronized void changeDropped() {
+        isChanging = false;
+    }
+
     /** AWS has accepted a change, which has led to these members. */
     public synchronized void changed(Observation.Members result) {
         assume(result);

@@ -19,11 +19,13 @@ import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -164,8 +166,9 @@ final class StepApplier {
             return AWAIT_WATCH;
         }
         if (!update.add().isEmpty()) {
-            state.changeStarted();
-            context.dnsChanges().replace(dns(), id, update.add(), update.remove());
+            if (!replaceAddresses(update.add(), update.remove(), () -> haveNoKeys(update.remove()))) {
+                return AWAIT_WATCH;
+            }
             recordChange(update.add(), update.remove());
         }
         RollcallException full = Capacity.recordSetIsFull();
@@ -178,7 +181,7 @@ final class StepApplier {
         if (state.hasUnwrittenRecord()) {
             save(state.snapshot().record());
         }
-        var _ = remove(addresses);
+        var _ = replaceAddresses(Set.of(), addresses, () -> true);
         recordChange(Set.of(), addresses);
         return CONTINUE;
     }
@@ -219,7 +222,12 @@ final class StepApplier {
         if (leaving.isEmpty()) {
             return AWAIT_WATCH;
         }
-        Map<Member, RollcallException> refused = remove(leaving);
+        Map<Member, RollcallException> refused = Map.of();
+        if (!situation.isDomainName()) {
+            refused = sendDeregistration(leaving);
+        } else if (!replaceAddresses(Set.of(), leaving, () -> haveNoKeys(leaving))) {
+            return AWAIT_WATCH;
+        }
         Set<Member> removed = Sets.difference(leaving, refused.keySet());
         recordChange(Set.of(), removed);
         ManagedRecord record = state.snapshot().record();
@@ -286,9 +294,8 @@ final class StepApplier {
 
     /** Returns the members that have no key in etcd now, and are not awaited. The watch can be behind after a partition. */
     private Set<Member> withoutKeys(Set<Member> candidates) {
-        Observation.Members actual = situation.actual();
-        Set<Member> members =
-                Sets.difference(candidates, actual.complete(context.awaited().apply(id)));
+        Set<Member> members = Sets.difference(
+                candidates, situation.actual().complete(context.awaited().apply(id)));
         if (members.isEmpty()) {
             return members;
         }
@@ -296,17 +303,31 @@ final class StepApplier {
         context.keys()
                 .prefixesOf(id)
                 .forEach(prefix -> current.putAll(context.store().readKeys(prefix)));
-        DesiredMembers keys = situation.cordons().effective(KeyIndex.membersIn(current));
-        return Set.copyOf(Sets.difference(members, actual.complete(keys.members())));
+        return Set.copyOf(Sets.difference(members, wantedBy(KeyIndex.membersIn(current))));
+    }
+
+    /** Returns false if the watch has reported a key for one of these members. */
+    private boolean haveNoKeys(Set<Member> members) {
+        return Collections.disjoint(members, wantedBy(context.keys().members(id)));
+    }
+
+    private Set<Member> wantedBy(DesiredMembers keys) {
+        return situation.actual().complete(situation.cordons().effective(keys).members());
+    }
+
+    /** Returns false if the change was no longer wanted when its turn came. */
+    private boolean replaceAddresses(Set<Member> add, Set<Member> remove, BooleanSupplier isWanted) {
+        state.changeStarted();
+        DnsApi.Result result = context.dnsChanges().replace(dns(), id, add, remove, isWanted);
+        if (result instanceof DnsApi.Result.Outdated) {
+            state.changeDropped();
+            return false;
+        }
+        return true;
     }
 
     /** Returns the members that AWS refuses to deregister. */
-    private Map<Member, RollcallException> remove(Set<Member> members) {
-        if (api() instanceof DnsApi dns) {
-            state.changeStarted();
-            context.dnsChanges().replace(dns, id, Set.of(), members);
-            return Map.of();
-        }
+    private Map<Member, RollcallException> sendDeregistration(Set<Member> members) {
         try {
             return send(members, LoadBalancer::deregister);
         } finally {
