@@ -496,6 +496,19 @@ class CordonScriptsTest {
     }
 
     @Test
+    void theLastMemberIsNotKeptForAFailedRunThatTookOnlyItselfOut() {
+        Balancer solo = aws.targetGroup("solo").with("i-8");
+        Cordon whole = Cordons.ofInstance(Placement.inGroup("solo", "i-8", 8080));
+        aws.instance("i-8").cordon(whole.with(Cordon.State.FAILED, Optional.empty()));
+        settle();
+
+        String log = ends(0, world.run(rc -> rc.takeOut(rc.members("tg/solo"), TIMEOUT)));
+
+        assertThat(solo.registered()).isEmpty();
+        assertThat(log).contains("no healthy member remains").doesNotContain("i-8:8080 is cordoned by");
+    }
+
+    @Test
     void aPartnerThatFailsBeforeTheDeregistrationLeavesNoCordon() {
         Balancer pair = aws.lag(Duration.ZERO).targetGroup("pair").with("i-8", "i-9");
         world.simulation.after(Duration.ofSeconds(5), () -> pair.failHealthChecks("i-9"));

@@ -2,6 +2,9 @@ package io.github.rollcall.containers.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.containers.discovery.Announcement;
+import io.github.rollcall.harness.Cordons;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +48,21 @@ class HandoverRuleTest {
             """)
     void replacement(String old, String release, String idle, Clearance.Kind kind, String reason) {
         assertResult(forward(old, release).replacement(1, targets(idle)), kind, reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            api=DRAINING admin=IN_SERVICE | CLEAR   |
+            api admin=IN_SERVICE          | CLEAR   |
+            api=OUT_OF_SERVICE admin      | PENDING | is ABSENT
+            """)
+    void aCordonedMemberIsAwaitedWhileAnOldReplicaIsRegisteredInItsTarget(
+            String old, Clearance.Kind kind, String reason) {
+        SampleReplicas sample = new SampleReplicas(old, "api admin=IN_SERVICE");
+        Announcement cordoned = sample.release.getFirst().members().getFirst();
+        MemberStates aws = new MemberStates(sample.aws.readings(), Map.of(cordoned, Cordons.ofInstance()));
+
+        assertResult(new HandoverRule(sample.old, sample.release, aws).replacement(1, Set.of()), kind, reason);
     }
 
     @ParameterizedTest

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests which keys the containers of one host have in etcd, on simulated time. */
 class KeyWriterTest extends SimulatedEtcd {
     private static final String API = "alb/us-east-1/api/";
+    private static final String RIVAL = "/lbManager/" + API + "single/i-2:80";
 
     private KeyWriter writer;
 
@@ -130,5 +131,96 @@ class KeyWriterTest extends SimulatedEtcd {
 
         assertThat(server.content()).containsKey(key);
         assertThat(writer.views().get(0).warnings()).isEmpty();
+    }
+
+    private static Publication single(int startedAt) {
+        return new SampleContainer("a")
+                .port(80, "0.0.0.0", 32768)
+                .label("rollcall.announce", API + "single")
+                .startedAt(startedAt)
+                .with("--announce");
+    }
+
+    private boolean isAnnounced(Publication container) {
+        return server.content().containsKey(container.announcements().getFirst().key());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"before, true", "after, false", "never, true"})
+    void afterALostLeaseOnlyANewerKeyHasTakenOver(String rivalIsWritten, boolean returns) {
+        if (rivalIsWritten.equals("before")) {
+            server.write(RIVAL, "");
+        }
+        publish(single(1));
+        assertThat(isAnnounced(single(1))).isTrue();
+
+        server.loseLeases();
+        if (rivalIsWritten.equals("after")) {
+            server.write(RIVAL, "");
+        }
+        pass(30);
+
+        assertThat(isAnnounced(single(1))).isEqualTo(returns);
+    }
+
+    @Test
+    void aRestartOfASupersededContainerTakesTheTrafficWithoutItsEvents() {
+        publish(single(1));
+        server.write(RIVAL, "");
+        server.delete(single(1).announcements().getFirst().key());
+        pass(15);
+
+        publish(single(1));
+        assertThat(isAnnounced(single(1))).isFalse();
+        publish(single(2));
+        assertThat(isAnnounced(single(2))).isTrue();
+    }
+
+    private void startProcess(Publication container) {
+        createWriter();
+        AnnouncementJournal journal = AnnouncementJournal.open(etcd, "i-1", "all");
+        writer.recordIn(journal, List.of(container));
+        writer.restoreSwitches(journal, List.of(container));
+        publish(container);
+        pass(1);
+    }
+
+    /** The simulated time does not pass during {@code close}, so etcd confirms the removal afterwards. */
+    private void stopProcess() {
+        var _ = writer.close(Duration.ZERO);
+        pass(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true, false", "1, false, true", "2, true, true"})
+    void theNextProcessTakesTheTrafficOnlyForANewStart(int startedAt, boolean hasRival, boolean isAnnounced) {
+        startProcess(single(1));
+        stopProcess();
+        assertThat(isAnnounced(single(1))).isFalse();
+        if (hasRival) {
+            server.write(RIVAL, "");
+        }
+
+        startProcess(single(startedAt));
+
+        assertThat(isAnnounced(single(startedAt))).isEqualTo(isAnnounced);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void onlyAKeyThatAnotherMemberHasReplacedStaysGivenUpInTheNextProcess(boolean wasReplaced, boolean returns) {
+        startProcess(single(1));
+        if (wasReplaced) {
+            server.write(RIVAL, "");
+        }
+        server.delete(single(1).announcements().getFirst().key());
+        pass(15);
+        assertThat(isAnnounced(single(1))).isFalse();
+        stopProcess();
+        server.delete(RIVAL);
+
+        startProcess(single(1));
+
+        assertThat(isAnnounced(single(1))).isEqualTo(returns);
     }
 }
