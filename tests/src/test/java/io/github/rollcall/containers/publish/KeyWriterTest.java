@@ -163,6 +163,43 @@ class KeyWriterTest extends SimulatedEtcd {
         assertThat(isAnnounced(single(1))).isEqualTo(returns);
     }
 
+    /** A restored cluster has the ID of the empty one if both have the default token. */
+    @ParameterizedTest
+    @CsvSource({"true, 2", "true, 3", "false, 3"})
+    void aRestoredKeyHasNotTakenOverAfterAnEmptyCluster(boolean ranBeforeTheLoss, long restoredCluster) {
+        server.replace(2, 100);
+        if (ranBeforeTheLoss) {
+            publish(single(1));
+        }
+        server.loseLeases();
+        server.replace(2, 1);
+        publish(single(1));
+        pass(30);
+        assertThat(isAnnounced(single(1))).isTrue();
+
+        server.loseLeases();
+        server.replace(restoredCluster, 50);
+        server.write(RIVAL, "");
+        pass(30);
+
+        assertThat(isAnnounced(single(1))).isTrue();
+    }
+
+    @Test
+    void aNewerKeyHasTakenOverInAClusterWithLowerRevisions() {
+        server.replace(2, 100);
+        publish(single(1));
+        server.loseLeases();
+        server.replace(3, 1);
+        pass(30);
+
+        server.loseLeases();
+        server.write(RIVAL, "");
+        pass(30);
+
+        assertThat(isAnnounced(single(1))).isFalse();
+    }
+
     @Test
     void aRestartOfASupersededContainerTakesTheTrafficWithoutItsEvents() {
         publish(single(1));

@@ -104,6 +104,11 @@ public final class EtcdConnection implements AutoCloseable {
         return read(first, GetOption.builder().withRange(bytes(last + '\0')).build());
     }
 
+    /** Returns the cluster's ID. It reads a key, because the user may have no other permission. */
+    long clusterId(String key) {
+        return ask(c -> c.getKVClient().get(bytes(key))).getHeader().getClusterId();
+    }
+
     private List<EtcdEntry> read(String from, GetOption which) {
         return ask(c -> c.getKVClient().get(bytes(from), which)).getKvs().stream()
                 .map(EtcdEntry::of)

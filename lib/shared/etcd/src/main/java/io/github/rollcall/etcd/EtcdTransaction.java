@@ -89,12 +89,7 @@ public final class EtcdTransaction {
 
     /** Has it done. @throws RollcallException as {@link EtcdConnection} */
     public Result commit() {
-        TxnResponse answer = etcd.ask(c -> c.getKVClient()
-                .txn()
-                .If(comparisons.toArray(Cmp[]::new))
-                .Then(operations.toArray(Op[]::new))
-                .Else(otherwise.toArray(Op[]::new))
-                .commit());
+        TxnResponse answer = send();
         return new Result(
                 answer.isSucceeded(),
                 answer.getHeader().getRevision(),
@@ -102,5 +97,14 @@ public final class EtcdTransaction {
                         .flatMap(get -> get.getKvs().stream())
                         .map(EtcdEntry::of)
                         .findFirst());
+    }
+
+    TxnResponse send() {
+        return etcd.ask(c -> c.getKVClient()
+                .txn()
+                .If(comparisons.toArray(Cmp[]::new))
+                .Then(operations.toArray(Op[]::new))
+                .Else(otherwise.toArray(Op[]::new))
+                .commit());
     }
 }

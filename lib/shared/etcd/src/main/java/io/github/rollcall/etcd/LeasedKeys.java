@@ -58,8 +58,8 @@ public final class LeasedKeys {
         /**
          * Reports that these keys are about to be written. This method can still remove keys from the desired keys.
          *
-         * @param heldSince returns the revision of a key's last write, or 0 if the key is new or was withdrawn or deleted since.
-         *     The loss of the lease does not change the result.
+         * @param heldSince returns the revision above which a write is known to be newer than a key's last write. It is 0 if the key
+         *     is new or was withdrawn or deleted since, but not after the loss of the lease. It makes a request.
          * @throws RollcallException to have the write tried again later
          */
         default void writing(Map<String, String> keysAndValues, ToLongFunction<String> heldSince) {}
@@ -112,8 +112,7 @@ public final class LeasedKeys {
     /** The keys that were last written completely, until their lease is revoked. */
     private Map<String, String> written = Map.of();
 
-    /** The revision of the last write. */
-    private long writtenAt;
+    private LatestWrite latest = LatestWrite.NONE;
 
     private volatile Set<String> denied = Set.of();
     /** When the denied keys were last tried, as {@link System#nanoTime()}. */
@@ -315,7 +314,7 @@ public final class LeasedKeys {
     private Map<String, String> desiredAfterReview() {
         while (true) {
             Map<String, String> all = desired;
-            owner.writing(all, key -> written.containsKey(key) ? writtenAt : 0);
+            owner.writing(all, key -> written.containsKey(key) ? latest.revisionIn(etcd.clusterId(key)) : 0);
             if (all.equals(desired)) {
                 return all;
             }
@@ -454,7 +453,7 @@ public final class LeasedKeys {
             keys.subList(from, Math.min(keys.size(), from + EtcdTransaction.MOST))
                     .forEach(key -> puts.put(key, all.get(key), id()));
             try {
-                writtenAt = puts.commit().revision();
+                latest = latest.after(puts.send().getHeader());
                 isUsed = true;
                 etcd.wrote();
             } catch (RollcallException e) {

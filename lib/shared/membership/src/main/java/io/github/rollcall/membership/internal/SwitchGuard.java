@@ -24,8 +24,8 @@ public final class SwitchGuard {
     /**
      * Returns the key that has the traffic, if writing this key would displace it. It returns nothing if etcd denies the read.
      *
-     * @param heldSince the revision of this key's last write if only its lease was lost, and otherwise 0. An older key has not taken
-     *     over. It can be one that the restore of a backup has brought back, and whose member no longer exists.
+     * @param heldSince the revision up to which a key has not taken over, if only this key's lease was lost, and otherwise 0. Such
+     *     a key can be one that the restore of a backup has brought back, and whose member no longer exists.
      * @throws RollcallException if etcd cannot be read
      */
     public static Optional<MemberKey> displacedBy(EtcdConnection etcd, ConfigPath path, MemberKey own, long heldSince) {
