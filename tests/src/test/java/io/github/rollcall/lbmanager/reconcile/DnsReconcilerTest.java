@@ -225,19 +225,30 @@ class DnsReconcilerTest {
         assertThat(zone.changes).isEmpty();
     }
 
-    /** In a full record set, the removal is part of an addition. */
+    /** In a full record set, the removal is part of an addition. With {@code --once}, no watch reports the key. */
     @ParameterizedTest
     @ValueSource(ints = {2, Capacity.RECORD_SET})
     void aKeyThatReturnsWhileTheRecordsAreReadKeepsItsAddress(int size) {
         listed(ipv4(0, size));
         put("multiple", ipv4(1, size == Capacity.RECORD_SET ? size : size - 1));
-        zone.beforeChange = () -> put("multiple", ipv4(0, 1));
+        zone.beforeChange = () -> store.put(NAME + "/multiple/" + ipv4(0, 1).getFirst());
 
         assertThat(reconcile()).isPresent();
 
         assertThat(zone.changes).isEmpty();
         assertThat(state.snapshot().observation().known().orElseThrow().members())
                 .isEqualTo(zone.members);
+    }
+
+    @Test
+    void aKeyThatReturnsWhileTheRecordsAreReadDelaysNoOtherRemoval() {
+        listed(List.of("10.0.0.1", "10.0.0.2", "10.0.0.3"));
+        put("multiple", List.of("10.0.0.1"));
+        zone.beforeChange = () -> store.put(NAME + "/multiple/10.0.0.2");
+
+        reconcile();
+
+        assertThat(zone.members).extracting(Member::id).containsOnly("10.0.0.1", "10.0.0.2");
     }
 
     @Test

@@ -29,8 +29,7 @@ public interface DnsApi extends LoadBalancerApi {
     /**
      * Adds and removes addresses in one change.
      *
-     * @param isWanted is called after the wait for the zone and the read of the records, possibly on another thread. It must
-     *     not block.
+     * @param isWanted is called after the wait for the zone and the read of the records, possibly on another thread
      */
     Result replace(LoadBalancerId name, Set<Member> add, Set<Member> remove, BooleanSupplier isWanted);
 

@@ -19,7 +19,6 @@ import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,8 +165,8 @@ final class StepApplier {
             return AWAIT_WATCH;
         }
         if (!update.add().isEmpty()) {
-            if (!replaceAddresses(update.add(), update.remove(), () -> haveNoKeys(update.remove()))) {
-                return AWAIT_WATCH;
+            if (!replaceAddresses(update.add(), update.remove(), () -> mayStillLeave(update.remove()))) {
+                return CONTINUE;
             }
             recordChange(update.add(), update.remove());
         }
@@ -225,8 +224,8 @@ final class StepApplier {
         Map<Member, RollcallException> refused = Map.of();
         if (!situation.isDomainName()) {
             refused = sendDeregistration(leaving);
-        } else if (!replaceAddresses(Set.of(), leaving, () -> haveNoKeys(leaving))) {
-            return AWAIT_WATCH;
+        } else if (!replaceAddresses(Set.of(), leaving, () -> mayStillLeave(leaving))) {
+            return CONTINUE;
         }
         Set<Member> removed = Sets.difference(leaving, refused.keySet());
         recordChange(Set.of(), removed);
@@ -294,8 +293,9 @@ final class StepApplier {
 
     /** Returns the members that have no key in etcd now, and are not awaited. The watch can be behind after a partition. */
     private Set<Member> withoutKeys(Set<Member> candidates) {
-        Set<Member> members = Sets.difference(
-                candidates, situation.actual().complete(context.awaited().apply(id)));
+        Observation.Members actual = situation.actual();
+        Set<Member> members =
+                Sets.difference(candidates, actual.complete(context.awaited().apply(id)));
         if (members.isEmpty()) {
             return members;
         }
@@ -303,16 +303,18 @@ final class StepApplier {
         context.keys()
                 .prefixesOf(id)
                 .forEach(prefix -> current.putAll(context.store().readKeys(prefix)));
-        return Set.copyOf(Sets.difference(members, wantedBy(KeyIndex.membersIn(current))));
+        DesiredMembers keys = situation.cordons().effective(KeyIndex.membersIn(current));
+        return Set.copyOf(Sets.difference(members, actual.complete(keys.members())));
     }
 
-    /** Returns false if the watch has reported a key for one of these members. */
-    private boolean haveNoKeys(Set<Member> members) {
-        return Collections.disjoint(members, wantedBy(context.keys().members(id)));
-    }
-
-    private Set<Member> wantedBy(DesiredMembers keys) {
-        return situation.actual().complete(situation.cordons().effective(keys).members());
+    /** An unreachable etcd must not fail the other names of the zone. The next step reads the keys again, and reports the failure. */
+    private boolean mayStillLeave(Set<Member> members) {
+        try {
+            return withoutKeys(members).containsAll(members);
+        } catch (RollcallException e) {
+            state.log().debug("cannot read the keys again: " + e.getMessage());
+            return false;
+        }
     }
 
     /** Returns false if the change was no longer wanted when its turn came. */
