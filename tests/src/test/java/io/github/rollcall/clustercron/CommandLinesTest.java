@@ -30,6 +30,17 @@ class CommandLinesTest {
         Files.writeString(
                 folder.resolve("job.env"),
                 "# Settings\nLATEST=$(yes | head -1)\n\nexport LATEST\nyes no | head -1\nA=b\n");
+        Files.writeString(folder.resolve("job.profile"), """
+                if true; then A=$(yes | head -1); fi
+                for n in 1 2; do A=$(yes | head -1); done
+                case a in a) A=$(yes | head -1) ;; esac
+                B=$(yes b | head -1)
+                setup() { C=$(yes c | head -1); D=1; }
+                check() { yes ERROR | grep -q ERROR || JOB; }
+                E=$(yes e | head -1)
+                (cd .)
+                export A
+                """.replace("JOB", folder + "/job"));
         Files.writeString(folder.resolve("job.check"), "yes ERROR | grep -q ERROR\n");
         Files.writeString(folder.resolve("job.branch"), "yes ERROR | grep -q ERROR || " + folder + "/job\n");
     }
@@ -92,7 +103,13 @@ class CommandLinesTest {
                 "{ first=$(yes | head -1); if [ $first = y ]; then JOB; fi; } || echo alert",
                 "for n in 1 2; do yes; done | head -1 || true; JOB",
                 "{ yes && yes; } | head -1 || true; JOB",
-                ". JOB.env && JOB 2>&1 | cat"
+                ". JOB.env && JOB 2>&1 | cat",
+                ". JOB.profile && setup && JOB 2>&1 | cat",
+                "eval \"$(cat JOB.env)\" && JOB | cat",
+                "source <(cat JOB.env) && JOB | cat",
+                "{ if true; then A=$(yes | head -1); fi; JOB; } || echo alert",
+                "(for n in 1 2; do A=$(yes | head -1); done; JOB) || echo alert",
+                "{ A=$(yes | head -1); (cd . && JOB); } || echo alert"
             })
     void aLineRuns(String line) {
         Run run = run(line);
@@ -126,7 +143,13 @@ class CommandLinesTest {
                 "found=$(yes ERROR | grep -m1 ERROR) || JOB",
                 "{ first=$(yes | head -1); (yes ERROR | grep -q ERROR) || JOB; } || true",
                 ". JOB.check || JOB | cat",
-                ". JOB.branch && echo a | cat"
+                ". JOB.branch && echo a | cat",
+                "if found=$(yes ERROR | grep -m1 ERROR); then :; else JOB; fi",
+                "{ found=$(yes ERROR | grep -m1 ERROR); } || JOB",
+                "f() { found=$(yes ERROR | grep -m1 ERROR); }; f || JOB",
+                "f() { found=$(yes ERROR | grep -m1 ERROR) || JOB; }; f && true",
+                ". JOB.profile; check && echo a | cat",
+                "eval \"$(cat JOB.env)\"; (yes ERROR | grep -q ERROR) || JOB"
             })
     void aClosedPipeNeverChoosesABranch(String line) {
         Run run = run(line);

@@ -26,12 +26,14 @@ final class ClosedPipeGuard {
      *   <li>In Bash's own listing of the line, a plain semicolon or {@code || true} follows the pipe. Bash runs no trap on ERR in a
      *       group that is tested, and the line may have replaced that trap. Its own trap must not be inherited by subshells.
      *   <li>The pipe is inside a subshell or a function, which {@code || true} follows.
-     *   <li>The failed command is an assignment such as {@code A=$(ls | head -1)}, and the listing shows that the next command follows it
-     *       directly. Bash runs no trap for a subshell, so a subshell in between could be the command that has failed.
+     *   <li>The failed command is an assignment such as {@code A=$(ls | head -1)}. The next command follows it directly, or the listing
+     *       tests neither it nor a later subshell. Bash runs no trap for a subshell, so that could be the command that has failed.
+     *   <li>The failed command is not in the listing, for example because {@code eval} runs it, and no subshell is tested. This does not
+     *       apply to the last command of a file or function that the line has called.
      *   <li>The failed command has no pipe of its own, and the line has no subshell. Cron's shell sees that failure too.
      * </ul>
      *
-     * <p>In a file that the line reads with {@code .}, the listing of that file applies.
+     * <p>In a function, or in a file that the line reads with {@code .}, the listing of that function or file applies.
      *
      * <p>The guard runs the line's own trap on EXIT itself, because Bash may already be starting that trap.
      */
@@ -46,18 +48,23 @@ final class ClosedPipeGuard {
             rollcall_is_harmless_command() {
               local line=${rollcall_line//$'\\n'};
               [[ $line = *"$1"* && $line != *"| $1"* ]] || return 1;
-              [[ $1 != *"|"* && $line != *" )"* ]] || [[ $line = *"$1;"*( )?(if |while |until )"$BASH_COMMAND"* ]];
+              [[ $1 != *"|"* && $line != *" )"* ]] || [[ $line = *"$1;"*( )?(if |while |until )"$BASH_COMMAND"* ]] ||
+                { [[ $1 = *"|"* && $line != *"$1"@( &&| \\|\\||; then|; do |*( )\\}| \\))* ]] && ! rollcall_tests_subshell "${line#*"$1"}"; };
             };
+            rollcall_tests_subshell() { [[ $1 = *"( "*" )"@( &&| \\|\\||; then|; do )* ]]; };
             rollcall_check() {
               local -; set +a;
-              local status failure=0 first=${rollcall_earlier-} last=${rollcall_command-};
-              [ "$BASH_COMMAND" = "$last" ] || { rollcall_earlier=$last; rollcall_command=$BASH_COMMAND; };
+              local status failure=0 first=${rollcall_earlier-} last=${rollcall_command-} depth=${rollcall_depth-1};
+              [ "$BASH_COMMAND" = "$last" ] || { rollcall_earlier=$last; rollcall_command=$BASH_COMMAND; rollcall_depth=${#FUNCNAME[@]}; };
               for status in "${@:1:$#-1}"; do [ "$status" = 0 ] || failure=$status; done;
               [[ $failure = 141 && -o pipefail && ( $# = 2 || $status = 0 ) ]] || { rollcall_may_branch() { return 0; }; return 0; };
               rollcall_may_branch || return 0;
               [[ ${FUNCNAME[1]-} != source || ! -f ${BASH_SOURCE[1]} ]] ||
                 local rollcall_line=$(eval "rollcall_listed() { $(<"${BASH_SOURCE[1]}")"$'\\n}'; declare -f rollcall_listed);
-              if [ $# = 2 ];
+              [[ ${FUNCNAME[1]-source} = source ]] || local rollcall_line=$(declare -f "${FUNCNAME[1]}");
+              if [[ $rollcall_line != *"$last"* && ( $depth = 1 || ${#FUNCNAME[@]} != 1 ) ]];
+              then ! rollcall_tests_subshell "$rollcall_line";
+              elif [ $# = 2 ];
               then [[ ( $BASH_COMMAND = true || $BASH_COMMAND = : ) && $rollcall_line = *"|| $BASH_COMMAND"* && $rollcall_line != *") &&"* ]] ||
                 rollcall_is_harmless_command "$last";
               else rollcall_is_untested "$first" "$last";
