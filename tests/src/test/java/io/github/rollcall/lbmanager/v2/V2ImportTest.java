@@ -270,7 +270,8 @@ class V2ImportTest {
             set(WEB + "i-1", WEB + "i-4");
             run.says("copied key=" + WEB + "i-4");
             assertThat(keys()).containsExactly(WEB + "i-1", WEB + "i-2", WEB + "i-3", WEB + "i-4");
-            run.says("warning: kept, so its member stays registered");
+            run.says("warning: kept, so its member stays registered; see docs/import-v2.md#what-is-copied key=" + path
+                    + "/" + WEB);
 
             // The hosts return, and their copies follow them again.
             v2(etcd, "PUT", WEB + "i-3", "value=&ttl=600");

@@ -153,11 +153,17 @@ public final class V2Import {
     }
 
     private void logStep(Step step) {
-        Object[] details = {"key", step.key().name(), "reason", step.reason().isEmpty() ? null : step.reason()};
+        String name = step.key().name();
+        String reason = step.reason().isEmpty() ? null : step.reason();
         if (step.action() == Action.KEEP) {
-            log.warn("kept, so its member stays registered; see docs/import-v2.md#what-is-copied", details);
+            log.warn(
+                    "kept, so its member stays registered; see docs/import-v2.md#what-is-copied",
+                    "key",
+                    keys.path() + "/" + name,
+                    "reason",
+                    reason);
         } else {
-            log.info(verb(step.action()), details);
+            log.info(verb(step.action()), "key", name, "reason", reason);
         }
     }
 
