@@ -113,6 +113,21 @@ class WatcherRulesTest extends SimulatedEtcd {
     }
 
     @Test
+    void aReadReportsWhichKeysHaveALease() {
+        List<Boolean> leases = new ArrayList<>();
+        PrefixWatcher reader = new PrefixWatcher(
+                etcd, "/p/", LIMIT, changes -> leases.add(ReportedKeys.hasLease(changes, "/p/", "a")), _ -> {});
+        long lease = Lease.grant(etcd, TTL).id();
+
+        for (long each : List.of(lease, 0L, lease)) {
+            etcd.transaction().put("/p/a", "", each).commit();
+            reader.readOnce();
+        }
+
+        assertThat(leases).containsExactly(true, false, true);
+    }
+
+    @Test
     void aReadReportsWhatHasChangedBelowThePrefix() {
         watcher.readOnce();
         List.of("/p/a", "/p/b", "/p/c", "/p0").forEach(key -> server.write(key, ""));

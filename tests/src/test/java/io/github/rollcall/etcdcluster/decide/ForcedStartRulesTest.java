@@ -54,6 +54,7 @@ class ForcedStartRulesTest extends ClusterScene {
         servingAt(C, 3);
 
         decides(Verdict.RESTART);
+        assertThat(StartRules.ignoredOutput(view(A))).isEmpty();
     }
 
     @Test

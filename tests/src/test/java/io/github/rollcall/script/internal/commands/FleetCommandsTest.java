@@ -9,6 +9,7 @@ import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.Balancer.State;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.script.SimulatedScripts;
 import io.github.rollcall.script.SimulatedScripts.Result;
@@ -168,6 +169,25 @@ class FleetCommandsTest {
                         "  register tg/web i-1:8080");
         assertThat(folder.resolve("log")).doesNotExist();
         assertOnlyReads();
+    }
+
+    @Test
+    void aDryRunFailsIfASearchFails() {
+        aws.deny("DescribeLoadBalancers");
+
+        exits(77, commands -> commands.takeOut("web-1", "", false), "--dry-run");
+    }
+
+    @Test
+    void aDryRunIsRefusedWhileAScriptPutsTheHostBack() {
+        Cordon cordon = Cordons.ofInstance(Placement.inGroup("web", "i-1", 8080));
+        aws.instance("i-1")
+                .cordon(cordon.with(
+                        Cordon.State.RETURNING, Optional.of(cordon.origin().since())));
+
+        exits(75, commands -> commands.takeOut("web-1", "", false), "--dry-run");
+
+        assertThat(printed().getLast()).contains("refused", "still running");
     }
 
     @Test

@@ -339,4 +339,58 @@ class StatusRulesTest {
                 .doesNotContain("\033");
         assertThat(output.text(FleetStatus.Format.SUMMARY, true)).contains("\033[31mproblem\033[0m");
     }
+
+    @Test
+    void theJsonRowsHaveTheDocumentedFields() {
+        balancer("tg/web", healthy("i-1"));
+        group("asg/web", Set.of("tg/web"), "i-1", "i-2", "i-3");
+        cordon(Cordons.ofMembers(IN_WEB));
+
+        assertThat(absent().rows.toString()).isEqualTo("""
+                [{"loadBalancer":"tg/web","group":"asg/web","host":"i-3","hostName":null,\
+                "lifecycleState":"InService","expected":true}]""");
+        assertThat(cordons().rows.toString()).isEqualTo("""
+                [{"host":"i-2","hostName":null,"owner":"operator","since":"2026-01-01T00:00:00Z","reason":"bad disk",\
+                "wholeInstance":false,"kind":"lasting","state":"in force","run":"finished",\
+                "members":[{"loadBalancer":"tg/web","member":"i-2:80"}]}]""");
+    }
+
+    @Test
+    void aFailedReadOfLoadBalancersIsNotSummarizedAsNone() {
+        group("asg/web", Set.of("tg/web"), "i-1");
+        balancerFailures.add(new RollcallException(ExitCode.TEMPORARY, "throttled"));
+        balancerFailures.add(new RollcallException(ExitCode.REFUSED, "denied"));
+
+        for (StatusSection section : List.of(absent(), BalancerSection.of(region(), FleetSelection.ALL))) {
+            assertThat(section.state()).isEqualTo(StatusSection.State.NOT_READ);
+            assertThat(section.summary()).isEmpty();
+            assertThat(section.error()).contains("throttled (and 1 other error)");
+        }
+    }
+
+    @Test
+    void withoutTheGroupsTheAbsentHostsAreNotRead() {
+        RegionView region = new RegionView(
+                new Part<>(balancers, List.of()),
+                new Part<>(groups, List.of(new RollcallException(ExitCode.REFUSED, "denied"))),
+                new Part<>(new RegionInstances(instances), List.of()),
+                NOW);
+
+        StatusSection section = AbsentHosts.of(region, FleetSelection.ALL, Map.of());
+
+        assertThat(section.state()).isEqualTo(StatusSection.State.NOT_READ);
+        assertThat(section.error()).contains("denied");
+    }
+
+    @Test
+    void theOwnGroupIsTheOneThatHasThisInstance() {
+        Group other = group("asg/other", Set.of(), "i-1");
+        Group own = group("asg/web", Set.of(), "i-2");
+
+        FleetSelection selection =
+                FleetSelection.of(List.of("asg/self"), "us-east-1", List.of(), () -> groups, () -> "i-2");
+
+        assertThat(selection.includes(own)).isTrue();
+        assertThat(selection.includes(other)).isFalse();
+    }
 }
