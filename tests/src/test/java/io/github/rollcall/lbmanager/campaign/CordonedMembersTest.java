@@ -383,4 +383,68 @@ class CordonedMembersTest {
         time.sleep(WHILE);
         assertThat(api.registered()).containsExactlyInAnyOrder(new Member("i-a", 32768), new Member("i-b", 8080));
     }
+
+    @Test
+    void aMemberThatIsOutOfAnotherLoadBalancerAtTheFirstKeyIsNotExisting() {
+        aws.instance("i-old").cordon(Cordons.ofMembers(Placement.inGroup("admin", "i-old", 8080)));
+
+        serve(API + "i-a");
+
+        assertThat(etcd.managed.values())
+                .singleElement()
+                .matches(record -> record.existing().isEmpty());
+    }
+
+    @Test
+    void aCordonOfAnotherLoadBalancerDoesNotKeepAnExistingMemberRecorded() {
+        api.with("i-old");
+        serve(API + "i-a");
+        aws.instance("i-old").cordon(Cordons.ofMembers(Placement.inGroup("admin", "i-old", 8080)));
+
+        api.deregister(new Member("i-old", null));
+        time.sleep(WHILE);
+
+        assertThat(etcd.managed.values())
+                .singleElement()
+                .matches(record -> record.existing().isEmpty());
+    }
+
+    @Test
+    void anAddressLeavesOnlyAfterEtcdHasConfirmedThatItIsCordoned() {
+        serve(WWW + "10.0.0.1", WWW + "10.0.0.2");
+        daemon.loseRecordResponses(Duration.ofMinutes(1));
+
+        cordonAddresses("i-a", "10.0.0.1");
+        time.sleep(Duration.ofSeconds(50));
+        assertThat(addresses()).hasSize(2);
+
+        time.sleep(WHILE);
+        assertThat(addresses()).containsExactly("10.0.0.2");
+        assertThat(log.err()).containsOnlyOnce("deregistered=10.0.0.1");
+    }
+
+    @Test
+    void aCordonIsLoggedOnceAndAFailureOfEc2UntilItEnds() {
+        serve(API + "i-a", API + "i-b");
+        takeOut("i-a");
+        time.sleep(WHILE);
+        assertThat(log.err()).containsOnlyOnce(Cordons.ofInstance().describe());
+
+        aws.fail(READ, "InternalError", WHILE);
+        time.sleep(WHILE.multipliedBy(2));
+
+        assertThat(log.err()).containsSubsequence("warning: cannot read the cordons", "cordons/us-east-1: recovered");
+    }
+
+    @Test
+    void aKnownCordonEndsIfAwsBeginsToDenyTheRead() {
+        serve(API + "i-a", API + "i-b");
+        takeOut("i-a");
+        time.sleep(POLL);
+
+        aws.deny(READ);
+        time.sleep(WHILE);
+
+        assertThat(members()).containsExactly("i-a", "i-b");
+    }
 }

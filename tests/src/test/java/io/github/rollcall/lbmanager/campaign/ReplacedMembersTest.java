@@ -316,4 +316,17 @@ class ReplacedMembersTest {
 
         assertThat(aws.calls("DescribeTargetHealth")).hasSize(before + 10);
     }
+
+    @Test
+    void aLargeChangeIsHeldBackAlthoughAnEarlierMemberWaits() {
+        maxRemovals = "1";
+        serve(hosts("a", 4));
+        put("i-b0");
+        deleteOneByOne("i-a0");
+
+        etcd.transaction(List.of(), List.of(FOLDER + "i-a1", FOLDER + "i-a2"));
+        time.sleep(WHILE);
+
+        assertThat(members()).contains("i-a1", "i-a2");
+    }
 }

@@ -7,6 +7,7 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ManualScheduler;
+import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -1078,5 +1080,80 @@ class LoadBalancerReconcilerTest {
         time.runAll();
 
         assertThat(state(loop).problem().orElseThrow()).hasMessageContaining("does not exist");
+    }
+
+    private Set<Member> deletedKeys() {
+        return keys.read(web).deleted().members();
+    }
+
+    @Test
+    void aDeletedKeyIsRememberedOnlyWhileItsMemberIsRegisteredWithoutAKey() {
+        minMembers = 3;
+        put("multiple", "i-1", "i-2", "i-3");
+        assertDone("i-1 i-2 i-3");
+
+        delete("i-1", "i-2", "i-9");
+        put("multiple", "i-2");
+        assertThat(names(deletedKeys())).isEqualTo("i-1 i-9");
+
+        reconcile();
+        assertThat(names(deletedKeys())).isEqualTo("i-1");
+
+        put("multiple", "i-1");
+        assertThat(keys.deletions().balancers()).isEmpty();
+    }
+
+    @Test
+    void aStandbyForgetsADeletedKeyAfterOneToTwoHours() {
+        ReconcileLoop standby =
+                new ReconcileLoop(keys, reconciler(), _ -> aws, history, 1, time, clock, new SeededBackoff());
+        put("multiple", "i-1", "i-2");
+        delete("i-1");
+        wake(standby);
+
+        for (int minutes = 1; minutes <= 125; minutes++) {
+            time.pass(Duration.ofMinutes(1));
+            standby.resync();
+            if (minutes == 61) {
+                assertThat(names(deletedKeys())).isEqualTo("i-1");
+            }
+        }
+
+        assertThat(deletedKeys()).isEmpty();
+    }
+
+    @Test
+    void theLeaderForgetsADeletedKeyOfALoadBalancerThatItDoesNotManage() {
+        ReconcileLoop loop =
+                new ReconcileLoop(keys, reconciler(), _ -> aws, history, 1, time, clock, new SeededBackoff());
+        loop.resume(Map.of());
+        delete("i-1");
+        assertThat(keys.deletions().balancers()).containsExactly(web);
+
+        loop.resync();
+
+        assertThat(keys.deletions().balancers()).isEmpty();
+    }
+
+    @Test
+    void aPreviewNamesTheMembersThatWaitForANewOne() {
+        switchTimeout = Duration.ofMinutes(10);
+        aws.inService.add("i-1");
+        put("multiple", "i-1");
+        reconcile();
+        put("multiple", "i-2");
+        delete("i-1");
+        Planner planner = new Planner(new ChangeRules(policy, 0, "100%", switchTimeout, false), Optional.empty());
+        Function<Supplier<Collection<MemberHealth>>, String> waiting = health -> {
+            ChangePlan plan = planner.preview(state.snapshot(), keys.members(web), null);
+            assertThat(names(plan.deregister())).isEqualTo("i-1");
+            return names(planner.waiting(state.snapshot(), keys.members(web), plan, health, clock.instant()));
+        };
+        assertThat(waiting.apply(aws::health)).as("before the registration").isEmpty();
+
+        reconcile();
+
+        assertThat(waiting.apply(aws::health)).isEqualTo("i-1");
+        assertThat(waiting.apply(List::of)).as("without the health").isEmpty();
     }
 }

@@ -47,6 +47,12 @@ class V2PlanTest {
             a new directory keeps the copy       | UNKNOWN     | m1 record=1 copy moved            | m1 KEEP its directory was deleted or replaced in v2
             a store that went back keeps it      | UNKNOWN     | m1 record=50 copy                 | m1 KEEP its directory was deleted or replaced in v2
             a heartbeat notes a new directory    | V2_IS_NEWER | s1 v2=2 ttl record=1 copy moved   | s1 NOTE
+            a copy that was kept is kept once    | UNKNOWN     | m1 record=0 copy lost gone        | ''
+            an old record needs no note          | UNKNOWN     | m1 v2=1 record=1 copy old         | ''
+            an old record notes a new directory  | UNKNOWN     | m1 v2=1 record=1 copy old moved   | m1 NOTE
+            an old record follows a deletion     | UNKNOWN     | m1 record=1 copy old              | m1 DELETE
+            an old record outlasts its directory | UNKNOWN     | m1 record=1 copy old gone         | m1 KEEP its directory was deleted or replaced in v2
+            an old record sees a new directory   | UNKNOWN     | m1 record=1 copy old moved        | m1 KEEP its directory was deleted or replaced in v2
             """)
     void theImportMirrorsOnlyItsOwnKeys(String scene, V2Plan.Order order, String keys, String expected) {
         List<V2Plan.Step> steps = V2Plan.of(
@@ -74,9 +80,16 @@ class V2PlanTest {
                         .or(() -> value(words, "foreign").map(any -> COPIED_AT + 1))
                         .map(revision -> new EtcdEntry(name, "", 1, revision, 0)),
                 value(words, "record=")
-                        .map(index -> new EtcdEntry(
-                                name, new V2Record(Long.parseLong(index), recorded.id(), 0).value(), 1, COPIED_AT, 0)),
+                        .map(index -> new EtcdEntry(name, record(words, index, recorded), 1, COPIED_AT, 0)),
                 new V2Plan.Surroundings(50, words.contains("gone") ? List.of() : List.of(present)));
+    }
+
+    /** An {@code old} record has no directory, and a {@code lost} one belongs to a copy that was kept. */
+    private static String record(List<String> words, String index, V2Directory directory) {
+        if (words.contains("lost")) {
+            return V2Record.ofLostKey(COPIED_AT).value();
+        }
+        return words.contains("old") ? index : new V2Record(Long.parseLong(index), directory.id(), 0).value();
     }
 
     private static Optional<String> value(List<String> words, String prefix) {
