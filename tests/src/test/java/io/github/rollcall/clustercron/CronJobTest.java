@@ -7,6 +7,10 @@ import io.github.rollcall.clustercron.command.CommandSettings;
 import io.github.rollcall.clustercron.command.CommandSettings.Feature;
 import io.github.rollcall.clustercron.coordination.JobPlan;
 import io.github.rollcall.clustercron.history.Expectation;
+import io.github.rollcall.clustercron.history.Recording;
+import io.github.rollcall.clustercron.history.RunIdentity;
+import io.github.rollcall.clustercron.history.RunRecord;
+import io.github.rollcall.clustercron.history.Trigger;
 import io.github.rollcall.clustercron.ping.Ping;
 import io.github.rollcall.clustercron.ping.RunListener;
 import io.github.rollcall.clustercron.slot.Slot;
@@ -172,5 +176,18 @@ class CronJobTest {
         assertThat(ThrottledFleetTest.options((options + " --job=a elb web").split(" "))
                         .gracePeriod())
                 .isEqualTo(Optional.ofNullable(grace));
+    }
+
+    @Test
+    void aManualRunHasNoSlotAndIsRecordedAsManual() {
+        CronJob job = job("--job=a --slot=1d --now elb web true");
+        Recording recording = job.plan(START).recording();
+
+        assertThat(job.slotAt(START)).isEmpty();
+        assertThat(recording.slotLength()).isEmpty();
+        assertThat(recording.trigger()).isEqualTo(Trigger.MANUAL);
+        assertThat(recording.started(RunIdentity.create("a", "i-1"), START))
+                .extracting(RunRecord::manual)
+                .isEqualTo(true);
     }
 }

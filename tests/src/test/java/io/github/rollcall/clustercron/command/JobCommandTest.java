@@ -163,4 +163,13 @@ class JobCommandTest {
                                         .orElse("")))
                 .isEqualTo(Optional.ofNullable(expected));
     }
+
+    @Test
+    void onlyALineWithAPipeIsGuarded() {
+        assertThat(ofTimer("a | b").guardedWords())
+                .isNotEmpty()
+                .isNotEqualTo(ofTimer("a | b").words());
+        assertThat(ofTimer("a || b '|'").guardedWords())
+                .isEqualTo(ofTimer("a || b '|'").words());
+    }
 }

@@ -15,13 +15,16 @@ import io.github.rollcall.clustercron.coordination.CoordinatedRun.Turn;
 import io.github.rollcall.clustercron.coordination.JobPlan;
 import io.github.rollcall.clustercron.coordination.JobStore;
 import io.github.rollcall.clustercron.coordination.RunReporter;
+import io.github.rollcall.clustercron.coordination.Skip;
 import io.github.rollcall.clustercron.history.Expectation;
 import io.github.rollcall.clustercron.history.JobMetrics;
 import io.github.rollcall.clustercron.history.JobState;
 import io.github.rollcall.clustercron.history.Recording;
 import io.github.rollcall.clustercron.history.RunIdentity;
+import io.github.rollcall.clustercron.history.Trigger;
 import io.github.rollcall.clustercron.slot.Slot;
 import io.github.rollcall.clustercron.slot.SlotLength;
+import io.github.rollcall.clustercron.slot.SlotShift;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.MemoryBucket;
@@ -31,6 +34,7 @@ import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -113,6 +117,51 @@ class StoreRulesTest {
             run("i-3");
 
             assertThat(ran).containsExactly("i-1", "i-3");
+        }
+
+        private Slot hourAt(Instant start) {
+            return Slot.at(start, JOB, SlotLength.parse("1h"), ZoneOffset.UTC);
+        }
+
+        private CoordinatedRun run(String node, Trigger trigger, Optional<SlotShift> shift) {
+            Recording recording = new Recording(
+                    new Expectation.Unchanged(), Optional.empty(), trigger, Optional.of(SlotLength.parse("1h")));
+            JobPlan plan =
+                    new JobPlan(JOB, Optional.of(hourAt(clock.instant())), false, recording, Optional.empty(), shift);
+            Simulation.Host host = time.host();
+            CoordinatedRun run = new CoordinatedRun(store, plan, node, host.shutdown(), host);
+            var _ = run.run(Turn.NOW, _ -> {
+                ran.add(node);
+                return SUCCESS;
+            });
+            return run;
+        }
+
+        @ParameterizedTest
+        @CsvSource({"SCHEDULE, 60, true", "SCHEDULE, 0, false", "TERMINAL, 60, false"})
+        void aTypedLineIsRefusedOnlyForTheFreeSlotOfAScheduledJob(Trigger first, int minutesLater, boolean isRefused) {
+            run("i-1", first, Optional.empty());
+            time.sleep(ofMinutes(minutesLater));
+
+            CoordinatedRun typed = run("i-2", Trigger.TERMINAL, Optional.empty());
+
+            assertThat(ran.contains("i-2")).isEqualTo(first == Trigger.TERMINAL);
+            assertThat(!ran.contains("i-2") && typed.skip() == Skip.SLOT_IS_SCHEDULED)
+                    .isEqualTo(isRefused);
+        }
+
+        @ParameterizedTest
+        @CsvSource({"1, true", "-1, false"})
+        void aMovedStartTakesTheNextSlotOnlyIfThePreviousRunTookThisOne(int daysAfterTheClaim, boolean runs) {
+            // A claim has the time of the real clock.
+            LocalDateTime previousStart = LocalDateTime.now(ZoneOffset.UTC).plusDays(daysAfterTheClaim);
+            run("i-1");
+            time.sleep(ofMinutes(50));
+            Slot next = hourAt(hourAt(clock.instant()).end());
+
+            run("i-2", Trigger.SCHEDULE, Optional.of(new SlotShift(next, ZoneOffset.UTC, previousStart)));
+
+            assertThat(ran.contains("i-2")).isEqualTo(runs);
         }
 
         @Test
