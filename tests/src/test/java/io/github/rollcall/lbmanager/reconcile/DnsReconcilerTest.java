@@ -1,6 +1,7 @@
 package io.github.rollcall.lbmanager.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.lbmanager.ChangeRules;
@@ -249,6 +250,17 @@ class DnsReconcilerTest {
         reconcile();
 
         assertThat(zone.members).extracting(Member::id).containsOnly("10.0.0.1", "10.0.0.2");
+    }
+
+    @Test
+    void noAddressLeavesIfEtcdFailsWhileTheRecordsAreRead() {
+        listed(ipv4(0, 2));
+        put("multiple", ipv4(0, 1));
+        zone.beforeChange = () -> store.isUnreachable = true;
+
+        assertThatThrownBy(this::reconcile).hasMessage("etcd is unreachable");
+
+        assertThat(zone.changes).isEmpty();
     }
 
     @Test

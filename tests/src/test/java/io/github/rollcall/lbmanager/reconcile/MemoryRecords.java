@@ -23,6 +23,9 @@ final class MemoryRecords implements ManagerRecords {
     /** The number of following writes that are applied but time out. */
     int lostResponses;
 
+    /** Whether a read of keys fails. */
+    boolean isUnreachable;
+
     private final Map<LoadBalancerId, ManagedRecord> managed = new HashMap<>();
     private long revision;
 
@@ -55,6 +58,9 @@ final class MemoryRecords implements ManagerRecords {
 
     @Override
     public Map<String, Long> readKeys(String prefix) {
+        if (isUnreachable) {
+            throw new RollcallException(ExitCode.UNAVAILABLE, "etcd is unreachable");
+        }
         Map<String, Long> found = new TreeMap<>(keys);
         found.keySet().removeIf(key -> !key.startsWith(prefix));
         return found;
