@@ -11,6 +11,7 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.script.SimulatedScripts.Result;
+import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -288,5 +289,83 @@ class CordonRecordsTest {
         aws.deny(action);
 
         assertThat(ends(77, rc -> rc.takeOut("i-1"))).contains("cannot cordon i-1", "examples/iam/operator.json");
+    }
+
+    @Test
+    void aScriptThatFailsLeavesOnlyTheMembersThatItHasNotPutBack() {
+        group("admin");
+
+        ends(3, rc -> {
+            rc.takeOut(rc.registrations("i-1"), TIMEOUT);
+            rc.putBack(LISTED, TIMEOUT);
+            throw new RollcallException(3, "no disk");
+        });
+
+        assertThat(recorded("i-1")).containsExactly(List.of(IN_ADMIN));
+    }
+
+    @Test
+    void anInstanceWithAQuicTargetIsNotTakenOut() {
+        api.protocol("QUIC");
+
+        ends(78, rc -> rc.takeOut("i-1"));
+
+        assertThat(aws.calls("DeregisterTargets")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "false, false"})
+    void aPutBackWaitsForAReturnOnlyIfThatHasMembers(boolean hasMembers, boolean waits) {
+        Cordon cordon = hasMembers ? Cordons.ofMembers(IN_API) : Cordons.ofMembers();
+        aws.instance("i-1")
+                .cordon(cordon.with(
+                        Cordon.State.RETURNING, Optional.of(cordon.origin().since())));
+
+        ends(0, rc -> rc.putBack("i-1"));
+
+        assertThat(aws.elapsed().compareTo(Duration.ofMinutes(1)) > 0).isEqualTo(waits);
+    }
+
+    @Test
+    void aBlockOfAListDoesNotCoverTheInstanceBecauseOfAnotherCordon() {
+        Balancer admin = group("admin");
+        ends(
+                3,
+                rc -> rc.whileOut(LISTED, TIMEOUT, () -> {
+                    throw new RollcallException(3, "no disk");
+                }));
+
+        ends(
+                0,
+                rc -> rc.whileOut(
+                        LISTED, TIMEOUT, () -> assertThat(admin.state(FIRST)).isEqualTo(State.HEALTHY)));
+
+        assertThat(api.state(FIRST)).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void aReasonIsNotInheritedFromAColleague() {
+        assertThat(world.runAs("colleague", rc -> rc.takeOut("i-1", "forensics"))
+                        .exit())
+                .isZero();
+
+        ends(0, rc -> rc.takeOut("i-1"));
+
+        assertThat(aws.instance("i-1").cordons())
+                .map(cordon -> cordon.origin().owner() + " " + cordon.origin().reason())
+                .containsExactlyInAnyOrder("colleague forensics", "operator ");
+    }
+
+    @Test
+    void aRepeatedTakeOutRecordsTheEarlierMembersBeforeItDeregisters() {
+        Balancer admin = group("admin");
+        ends(0, rc -> rc.takeOut("i-1"));
+        admin.register(FIRST);
+        world.simulation.sleep(Duration.ofMinutes(1));
+        afterFirst("DeregisterTargets", world::kill);
+
+        ends(SimulatedScripts.KILLED, rc -> rc.takeOut("i-1"));
+
+        assertThat(recorded("i-1")).hasSize(2).containsOnly(List.of(IN_ADMIN, IN_API));
     }
 }

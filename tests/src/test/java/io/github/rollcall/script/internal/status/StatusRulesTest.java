@@ -393,4 +393,19 @@ class StatusRulesTest {
         assertThat(selection.includes(own)).isTrue();
         assertThat(selection.includes(other)).isFalse();
     }
+
+    @Test
+    void theAddressOfAKeyOfClassSingleCountsOnlyInTheGroupsVpc() {
+        balancer("tg/web");
+        instance("i-1", "10.0.0.1", "vpc-2");
+        instance("i-2", "10.0.0.1", "vpc-1");
+        group("asg/web", Set.of("tg/web"), "i-1", "i-2");
+
+        StatusSection section =
+                AbsentHosts.of(region(), FleetSelection.ALL, Map.of("tg/web", Set.of(new Member("10.0.0.1", null))));
+
+        assertThat(section.problems).map(Remark::host).containsExactly(Optional.of("i-2"));
+        assertThat(lines(section.notes))
+                .containsExactly("tg/web i-1 not registered: a key of class single selects another member");
+    }
 }
