@@ -108,7 +108,13 @@ class RollcallStatusServersTest {
 
     @Test
     void readsJobsAndBackupsUnderTheReadOnlyPolicy(@TempDir Path folder) {
-        Moto moto = Moto.shared();
+        // The status lists every instance, which takes long in the moto that all tests fill.
+        try (Moto moto = Moto.start()) {
+            readJobsAndBackups(moto, folder);
+        }
+    }
+
+    private static void readJobsAndBackups(Moto moto, Path folder) {
         String id = moto.instance().instanceId();
         String web = moto.classic();
         moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(id)));
@@ -129,7 +135,7 @@ class RollcallStatusServersTest {
                     .aws(iam.url())
                     .env("CLUSTERCRON_STORE", store)
                     .env("ROLLCALL_BACKUP_URL", backups)
-                    .args("status", web);
+                    .args("status", web, "--aws-timeout=60s");
 
             Run before = status.run();
             assertThat(cron.args("pause", "report", "--reason", "a\033[2Jb")
