@@ -94,6 +94,21 @@ class ReturnAfterDepartureTest {
         assertEverywhere(State.HEALTHY);
     }
 
+    /** The reads show the address as absent, then with the previous registration, and only then as draining. */
+    @Test
+    void anAddressReturnsAfterAProcessThatRanForLessThanTheLag() {
+        ips.deregistrationDelay(ofMinutes(1)).deregister(new Member(ADDRESS, null));
+        time.sleep(ofMinutes(2));
+        aws.lag(ofSeconds(9));
+        Run first = runFor(ofSeconds(5), "--target-group ips");
+        first.signal();
+        assertThat(time.runUntil(() -> first.exitCode() != null, ofSeconds(3))).isTrue();
+
+        runFor(ofMinutes(5), "--target-group ips");
+
+        assertThat(ips.state(ADDRESS)).isEqualTo(State.HEALTHY);
+    }
+
     @Test
     void aDeregistrationWithoutAResponseCounts() {
         aws.staleReads(ofMinutes(60)).loseResponse("DeregisterTargets", 1_000);

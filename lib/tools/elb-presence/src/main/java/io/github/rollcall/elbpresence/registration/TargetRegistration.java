@@ -13,6 +13,7 @@ import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.StartupPatience;
@@ -252,6 +253,10 @@ public final class TargetRegistration implements Activity {
         isHealthOutdated = false;
         // After a soft drain, a new process can start before every read shows the deregistration.
         followsDeparture |= !isAccepted() && health.state() == State.DRAINING;
+        // A read that shows an address as absent can predate its last registration, and so hide a drain that voids the
+        // next one.
+        followsDeparture |=
+                target.mayHaveLeft() && IpAddress.canonical(health.member().id()) != null;
         if (health.isRegistered()) {
             boolean isEarly = period.since(startedAt).compareTo(TrafficRule.VISIBLE_WITHIN) < 0;
             stage = isEarly && !isAccepted() ? Stage.UNCERTAIN : Stage.SEEN;
