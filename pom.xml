@@ -11,7 +11,7 @@
 
   <groupId>io.github.rollcall</groupId>
   <artifactId>rollcall-parent</artifactId>
-  <version>0.21.0</version>
+  <version>0.22.0</version>
   <packaging>pom</packaging>
   <name>Rollcall parent</name>
   <description>Small tools for load balancers, etcd and cron on plain EC2 instances.</description>

@@ -6,8 +6,8 @@
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
 //COMPILE_OPTIONS --release 25 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
 // In a checkout, first run ./jbang --version once to build these libraries.
-//DEPS io.github.rollcall:rollcall-parent:0.21.0@pom
-//DEPS io.github.rollcall:rollcall-core:0.21.0
+//DEPS io.github.rollcall:rollcall-parent:0.22.0@pom
+//DEPS io.github.rollcall:rollcall-core:0.22.0
 //DEPS software.amazon.awssdk:autoscaling
 //DEPS software.amazon.awssdk:ec2
 //DEPS software.amazon.awssdk:elasticloadbalancing

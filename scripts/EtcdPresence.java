@@ -1,8 +1,8 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 25+
 // In a checkout, first run ./jbang --version once to build these libraries.
-//DEPS io.github.rollcall:rollcall-parent:0.21.0@pom
-//DEPS io.github.rollcall:rollcall-etcd-presence:0.21.0
+//DEPS io.github.rollcall:rollcall-parent:0.22.0@pom
+//DEPS io.github.rollcall:rollcall-etcd-presence:0.22.0
 
 import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.check.CheckOptions;

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.github.rollcall</groupId>
     <artifactId>rollcall-parent</artifactId>
-    <version>0.21.0</version>
+    <version>0.22.0</version>
   </parent>
 
   <artifactId>rollcall-tests</artifactId>

@@ -10,7 +10,7 @@
   roles:
     # Put your own roles first, such as the one that installs nginx.
     - role: rollcall_host
-      rollcall_host_version: 0.21.0
+      rollcall_host_version: 0.22.0
       rollcall_host_url: https://github.com/OWNER/REPO/releases/download/v{{ rollcall_host_version }}
       rollcall_host_units:
         - name: elb-presence@nginx

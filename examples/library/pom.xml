@@ -13,7 +13,7 @@
       <dependency>
         <groupId>io.github.rollcall</groupId>
         <artifactId>rollcall-parent</artifactId>
-        <version>0.21.0</version>
+        <version>0.22.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -2,8 +2,8 @@
 //JAVA 25+
 // This file's name becomes the name of a class, so it cannot contain a hyphen.
 // In a checkout, first run ./jbang --version once to build these libraries.
-//DEPS io.github.rollcall:rollcall-parent:0.21.0@pom
-//DEPS io.github.rollcall:rollcall-scripting:0.21.0
+//DEPS io.github.rollcall:rollcall-parent:0.22.0@pom
+//DEPS io.github.rollcall:rollcall-scripting:0.22.0
 
 import io.github.rollcall.script.Rollcall;
 import org.jspecify.annotations.NullMarked;

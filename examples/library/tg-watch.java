@@ -2,8 +2,8 @@
 //JAVA 25+
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 // In a checkout, first run ./jbang --version once to build these libraries.
-//DEPS io.github.rollcall:rollcall-parent:0.21.0@pom
-//DEPS io.github.rollcall:rollcall-loadbalancer:0.21.0
+//DEPS io.github.rollcall:rollcall-parent:0.22.0@pom
+//DEPS io.github.rollcall:rollcall-loadbalancer:0.22.0
 //DEPS io.prometheus:prometheus-metrics-core
 //DEPS io.prometheus:prometheus-metrics-exposition-textformats
 

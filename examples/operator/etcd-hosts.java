@@ -4,8 +4,8 @@
 //COMPILE_OPTIONS --release 25
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1
 // In a checkout, first run ./jbang --version once to build these libraries.
-//DEPS io.github.rollcall:rollcall-parent:0.21.0@pom
-//DEPS io.github.rollcall:rollcall-scripting:0.21.0
+//DEPS io.github.rollcall:rollcall-parent:0.22.0@pom
+//DEPS io.github.rollcall:rollcall-scripting:0.22.0
 
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.script.Rollcall;

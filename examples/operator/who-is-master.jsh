@@ -4,8 +4,8 @@
 // Usage: [AWS_PROFILE=NAME] who-is-master.jsh [--region REGION] FLEET...
 //JAVA 25+
 // In a checkout, first run ./jbang --version once to build these libraries.
-//DEPS io.github.rollcall:rollcall-parent:0.21.0@pom
-//DEPS io.github.rollcall:rollcall-scripting:0.21.0
+//DEPS io.github.rollcall:rollcall-parent:0.22.0@pom
+//DEPS io.github.rollcall:rollcall-scripting:0.22.0
 
 import io.github.rollcall.aws.AwsOptions
 import io.github.rollcall.script.*

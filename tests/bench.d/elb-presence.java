@@ -3,8 +3,8 @@
 //JAVA 25+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
-//DEPS io.github.rollcall:rollcall-parent:0.21.0@pom
-//DEPS io.github.rollcall:rollcall:0.21.0
+//DEPS io.github.rollcall:rollcall-parent:0.22.0@pom
+//DEPS io.github.rollcall:rollcall:0.22.0
 //DEPS io.etcd:jetcd-core
 //DEPS software.amazon.awssdk:autoscaling
 //DEPS software.amazon.awssdk:elasticloadbalancing

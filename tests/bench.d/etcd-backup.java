@@ -5,8 +5,8 @@
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
 // The bucket is in this heap. Its pages are mapped in advance, so that no measured run pays for that.
 //RUNTIME_OPTIONS -XX:+UseG1GC -Xms4g -XX:MaxRAMPercentage=50 -XX:+AlwaysPreTouch
-//DEPS io.github.rollcall:rollcall-parent:0.21.0@pom
-//DEPS io.github.rollcall:rollcall:0.21.0
+//DEPS io.github.rollcall:rollcall-parent:0.22.0@pom
+//DEPS io.github.rollcall:rollcall:0.22.0
 //DEPS software.amazon.awssdk:autoscaling
 //DEPS software.amazon.awssdk:elasticloadbalancing
 //DEPS software.amazon.awssdk:elasticloadbalancingv2

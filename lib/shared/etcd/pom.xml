@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.github.rollcall</groupId>
     <artifactId>rollcall-lib</artifactId>
-    <version>0.21.0</version>
+    <version>0.22.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
