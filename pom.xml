@@ -110,6 +110,16 @@
       </dependency>
       <dependency>
         <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-maintenance</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-command</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
         <artifactId>rollcall-scripting</artifactId>
         <version>${project.version}</version>
       </dependency>

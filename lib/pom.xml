@@ -22,6 +22,7 @@
     <module>shared/loadbalancer</module>
     <module>shared/etcd</module>
     <module>shared/membership</module>
+    <module>shared/maintenance</module>
     <module>tools/elb-presence</module>
     <module>tools/clustercron</module>
     <module>tools/lbmanager</module>
@@ -29,6 +30,7 @@
     <module>tools/etcd-aws-cluster</module>
     <module>install</module>
     <module>scripting</module>
+    <module>command</module>
     <module>merged/rollcall</module>
     <module>merged/all</module>
   </modules>

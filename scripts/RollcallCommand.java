@@ -2,15 +2,15 @@
 //JAVA 25+
 // In a checkout, first run ./jbang --version once to build these libraries.
 //DEPS io.github.rollcall:rollcall-parent:0.22.0@pom
-//DEPS io.github.rollcall:rollcall-scripting:0.22.0
+//DEPS io.github.rollcall:rollcall-command:0.22.0
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
-import io.github.rollcall.script.internal.commands.ChangeOptions;
-import io.github.rollcall.script.internal.commands.FleetCommands;
-import io.github.rollcall.script.internal.status.FleetStatus;
-import io.github.rollcall.script.internal.status.FleetStatus.Format;
-import io.github.rollcall.script.internal.status.StatusOptions;
+import io.github.rollcall.command.change.ChangeOptions;
+import io.github.rollcall.command.change.FleetCommands;
+import io.github.rollcall.command.status.FleetStatus;
+import io.github.rollcall.command.status.FleetStatus.Format;
+import io.github.rollcall.command.status.StatusOptions;
 import io.github.rollcall.tool.Tool;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -21,7 +21,7 @@
   </properties>
 
   <dependencies>
-    <!-- These four bring all other modules. The merged jar would not exist after the phase test-compile. -->
+    <!-- These five bring all other modules. The merged jar would not exist after the phase test-compile. -->
     <dependency>
       <groupId>io.github.rollcall</groupId>
       <artifactId>rollcall-elb-presence</artifactId>
@@ -33,6 +33,10 @@
     <dependency>
       <groupId>io.github.rollcall</groupId>
       <artifactId>rollcall-install</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.rollcall</groupId>
+      <artifactId>rollcall-command</artifactId>
     </dependency>
     <dependency>
       <groupId>io.github.rollcall</groupId>

@@ -12,9 +12,13 @@
 
   <artifactId>rollcall-scripting</artifactId>
   <name>Rollcall scripting</name>
-  <description>The command rollcall, the entry point for operators' scripts, and the shell.</description>
+  <description>The entry point for operators' scripts, and the shell.</description>
 
   <dependencies>
+    <dependency>
+      <groupId>io.github.rollcall</groupId>
+      <artifactId>rollcall-maintenance</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.github.rollcall</groupId>
       <artifactId>rollcall-lbmanager</artifactId>

@@ -47,7 +47,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- The next four are merged into this jar, together with the modules that they use. -->
+    <!-- The next five are merged into this jar, together with the modules that they use. -->
     <dependency>
       <groupId>io.github.rollcall</groupId>
       <artifactId>rollcall-elb-presence</artifactId>
@@ -61,6 +61,11 @@
     <dependency>
       <groupId>io.github.rollcall</groupId>
       <artifactId>rollcall-install</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.github.rollcall</groupId>
+      <artifactId>rollcall-command</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -42,7 +42,7 @@ class PackagesTest {
             "membership", List.of("lifecycle", "etcd", "loadbalancer", "aws", "ec2", "check", "tool"));
 
     private static final List<String> TOOLS =
-            List.of("elbpresence", "lbmanager", "clustercron", "etcdcluster", "containers");
+            List.of("elbpresence", "lbmanager", "clustercron", "etcdcluster", "containers", "maintenance", "command");
 
     private static final JavaClasses LIBRARY = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -168,6 +168,8 @@ class PackagesTest {
                 "script.Rollcall",
                 "lbmanager.api",
                 "script.internal",
+                "maintenance",
+                "command",
                 "clustercron.election",
                 "membership.internal",
                 "lbmanager.check",
@@ -214,6 +216,8 @@ class PackagesTest {
                 "membership",
                 "elbpresence",
                 "script",
+                "maintenance",
+                "command",
                 "lbmanager.announce",
                 "lbmanager.check",
                 "lbmanager.keys",

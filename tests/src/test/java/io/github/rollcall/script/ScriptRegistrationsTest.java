@@ -10,7 +10,7 @@ import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.script.SimulatedScripts.Result;
-import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
+import io.github.rollcall.script.internal.members.ScriptRegistrations;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.ArrayList;

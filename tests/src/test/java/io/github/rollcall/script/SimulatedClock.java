@@ -1,6 +1,6 @@
 package io.github.rollcall.script;
 
-import io.github.rollcall.script.internal.balancer.ScriptClock;
+import io.github.rollcall.maintenance.balancer.ScriptClock;
 import io.github.rollcall.tool.internal.Timeline;
 
 /** Runs a script on simulated time. */

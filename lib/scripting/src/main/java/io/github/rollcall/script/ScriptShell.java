@@ -1,6 +1,6 @@
 package io.github.rollcall.script;
 
-import io.github.rollcall.script.internal.cordon.ScriptLife;
+import io.github.rollcall.maintenance.cordon.ScriptLife;
 import io.github.rollcall.script.internal.shell.InteractiveShell;
 import io.github.rollcall.script.internal.shell.ScriptRun;
 import io.github.rollcall.tool.ExitCode;

@@ -29,7 +29,7 @@ import io.github.rollcall.membership.internal.KeyObserver;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.script.Registration;
 import io.github.rollcall.script.SimulatedClock;
-import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
+import io.github.rollcall.script.internal.members.ScriptRegistrations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.github.rollcall.script.internal;
 
+import io.github.rollcall.maintenance.turn.BlockCommands;
 import io.github.rollcall.process.ChildProcess;
-import io.github.rollcall.script.internal.traffic.BlockCommands;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;

@@ -1,2 +1,0 @@
-/** The subcommands of {@code rollcall} that change a fleet: {@code take-out}, {@code put-back} and {@code roll}. */
-package io.github.rollcall.script.internal.commands;

@@ -1,0 +1,33 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.github.rollcall</groupId>
+    <artifactId>rollcall-lib</artifactId>
+    <version>0.22.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>rollcall-maintenance</artifactId>
+  <name>Rollcall maintenance</name>
+  <description>Takes hosts out of their load balancers under a cordon, and puts them back.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.github.rollcall</groupId>
+      <artifactId>rollcall-loadbalancer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>elasticloadbalancingv2</artifactId>
+    </dependency>
+    <!-- This client is older. It comes second, so that Maven does not choose its version of the SDK's core. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>elasticloadbalancing</artifactId>
+    </dependency>
+  </dependencies>
+</project>
