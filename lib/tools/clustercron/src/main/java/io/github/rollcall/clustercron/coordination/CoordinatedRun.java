@@ -301,7 +301,8 @@ public final class CoordinatedRun {
     }
 
     private boolean isEarlierRunGoing() {
-        Optional<RunRecord> running = readJob().flatMap(Job::runningRun);
+        Optional<RunRecord> running =
+                readJob().flatMap(job -> job.runningRuns().stream().findFirst());
         running.ifPresent(run -> log.info(
                 Skip.EARLIER_RUN.message(), "job", identity.job(), "by", run.instance(), "started", run.started()));
         return running.isPresent();

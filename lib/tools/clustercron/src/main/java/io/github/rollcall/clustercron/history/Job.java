@@ -2,6 +2,7 @@ package io.github.rollcall.clustercron.history;
 
 import io.github.rollcall.tool.ExitCode;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -35,12 +36,12 @@ public record Job(String name, Optional<JobStatus> status, Optional<Pause> pause
                 .reduce((older, newer) -> newer);
     }
 
-    /** Returns a run that has not ended and whose node is alive. */
-    public Optional<RunRecord> runningRun() {
+    /** Returns the runs that have not ended and whose nodes are alive, the oldest first. */
+    public List<RunRecord> runningRuns() {
         return status.stream()
                 .flatMap(JobStatus::withoutEnd)
                 .filter(run -> stateOf(run) == JobState.RUNNING)
-                .findFirst();
+                .toList();
     }
 
     /** Returns true if the job is overdue, whatever the result of its latest run is. A paused job is never overdue. */
