@@ -82,6 +82,7 @@ class StatusRulesTest {
                 id,
                 Ec2Instance.State.RUNNING,
                 Optional.of(vpc),
+                Optional.of("us-east-1a"),
                 List.of(new Ec2Instance.Address(ip, Optional.of(vpc))),
                 tags));
     }

@@ -69,6 +69,7 @@ public class ScalingGroupReaderTest {
                     id,
                     Ec2Instance.State.RUNNING,
                     vpc,
+                    Optional.empty(),
                     List.of(new Ec2Instance.Address(address.apply(id), vpc)),
                     Map.of()));
         }

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CordonSightingsTest {
     private static RegionCordons read(Cordon.State state) {
-        Ec2Instance instance = new Ec2Instance("i-1", Ec2Instance.State.RUNNING, Optional.empty(), List.of(), Map.of());
+        Ec2Instance instance = new Ec2Instance(
+                "i-1", Ec2Instance.State.RUNNING, Optional.empty(), Optional.empty(), List.of(), Map.of());
         Cordon cordon = Cordons.ofInstance().with(state, Optional.empty());
         return new RegionCordons(List.of(new InstanceCordons(instance, List.of(cordon))));
     }

@@ -11,12 +11,18 @@ import org.jspecify.annotations.NullMarked;
  * An instance as EC2 lists it. Immutable.
  *
  * @param vpc the VPC of the primary network interface; a terminated instance has none
+ * @param zone the name of the Availability Zone
  * @param addresses the private IPv4 and the IPv6 addresses of all network interfaces, in the order of their device indexes. The
  *     primary address is the first, and an interface's IPv4 addresses come before its IPv6 addresses.
  */
 @NullMarked
 public record Ec2Instance(
-        String id, State state, Optional<String> vpc, List<Address> addresses, Map<String, String> tags) {
+        String id,
+        State state,
+        Optional<String> vpc,
+        Optional<String> zone,
+        List<Address> addresses,
+        Map<String, String> tags) {
     /** An address, with the VPC of its network interface if EC2 lists it. */
     public record Address(String ip, Optional<String> vpc) {}
 

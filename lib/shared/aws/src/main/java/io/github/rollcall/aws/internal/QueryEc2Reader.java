@@ -100,6 +100,7 @@ record QueryEc2Reader(Ec2Calls ec2) implements Ec2Reader {
                         .map(Ec2Instance.State::of)
                         .orElseThrow(() -> AwsErrors.foreign("an instance without a state")),
                 vpc,
+                item.text("placement/availabilityZone"),
                 Stream.concat(primary, ofInterfaces).distinct().toList(),
                 tags);
     }
