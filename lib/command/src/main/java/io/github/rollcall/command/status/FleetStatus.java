@@ -2,7 +2,6 @@ package io.github.rollcall.command.status;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.check.internal.Terminal;
-import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.Log;
@@ -74,8 +73,7 @@ public final class FleetStatus {
         var etcd = startIf(hasEtcd, () -> EtcdSection.read(options.etcd(), endpoints, threads));
         var backups = startIf(options.hasBackups(), () -> BackupSection.read(options, aws));
         var keys = startIf(hasEtcd, () -> {
-            reader.limitRequests(LoadBalancerId.Kind.ALB);
-            reader.limitRequests(LoadBalancerId.Kind.ELB);
+            reader.limitRequests();
             return KeySection.read(options, aws, endpoints);
         });
 

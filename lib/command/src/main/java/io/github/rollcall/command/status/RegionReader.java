@@ -5,12 +5,11 @@ import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.Ec2Query;
 import io.github.rollcall.aws.internal.AutoScalingReader;
 import io.github.rollcall.aws.internal.Ec2Reader;
+import io.github.rollcall.aws.internal.RequestBudget;
 import io.github.rollcall.clustercron.election.AutoScalingMembers;
 import io.github.rollcall.command.status.RegionView.Balancer;
 import io.github.rollcall.command.status.RegionView.Group;
 import io.github.rollcall.command.status.RegionView.Part;
-import io.github.rollcall.lbmanager.api.LoadBalancerApis;
-import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.maintenance.balancer.ListedBalancer;
@@ -37,6 +36,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
+import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
+import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.sts.StsClient;
 
 /** Reads the load balancers, Auto Scaling groups and instances of a region concurrently, within AWS's request limits. */
@@ -56,22 +57,27 @@ final class RegionReader {
 
     private final AwsClients aws;
     private final Executor threads;
-    private final LoadBalancerApis apis;
+    private final RequestBudget budget = RequestBudget.ofLoadBalancing(REQUESTS_PER_SECOND);
 
     RegionReader(AwsClients aws, Executor threads) {
         this.aws = aws;
         this.threads = threads;
-        apis = new LoadBalancerApis(aws, REQUESTS_PER_SECOND, () -> {});
         // The JDK keeps this many idle connections. It reads the property before its first request.
         System.setProperty("http.maxConnections", String.valueOf(2 * CONCURRENT_REQUESTS));
     }
 
-    /**
-     * Creates the region's client for a type of load balancer with lbmanager's request limit, which then applies to every user of
-     * that client.
-     */
-    void limitRequests(LoadBalancerId.Kind kind) {
-        var _ = apis.of(new LoadBalancerId(kind, aws.region(), ""));
+    /** Creates the region's clients with the request limit, which then applies to every user of these clients. */
+    void limitRequests() {
+        limitTargetGroupRequests();
+        limitClassicRequests();
+    }
+
+    private void limitTargetGroupRequests() {
+        var _ = aws.client(ElasticLoadBalancingV2Client.builder(), aws.region(), budget);
+    }
+
+    private void limitClassicRequests() {
+        var _ = aws.client(ElasticLoadBalancingClient.builder(), aws.region(), budget);
     }
 
     /**
@@ -81,11 +87,11 @@ final class RegionReader {
      */
     Result read(List<String> fleets, Supplier<String> self) {
         var targetGroups = start(List.<ListedBalancer>of(), () -> {
-            limitRequests(LoadBalancerId.Kind.ALB);
+            limitTargetGroupRequests();
             return ListedBalancer.targetGroups(aws);
         });
         var classic = start(List.<ListedBalancer>of(), () -> {
-            limitRequests(LoadBalancerId.Kind.ELB);
+            limitClassicRequests();
             return ListedBalancer.classic(aws);
         });
         var groups = start(List.<Group>of(), () -> AutoScalingReader.of(aws).groups(RegionReader::toGroup));

@@ -1,6 +1,7 @@
 package io.github.rollcall.lbmanager.api;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.RequestBudget;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.Map;
@@ -26,15 +27,13 @@ import software.amazon.awssdk.services.route53.Route53Client;
 public final class LoadBalancerApis {
     /** Route 53 allows an account five requests per second. */
     private static final double ROUTE53_RATE = 5;
-    /** "Request throttling for the Elastic Load Balancing API" documents a bucket of 40 requests that refills at 10 per second. */
-    private static final double BURST_SECONDS = 4;
 
     private final AwsClients aws;
     private final double rate;
-    private final Runnable requireLeader;
+    private final CallGuard guard;
     private final Duration dnsTtl;
-    private final CallGuard route53Guard;
-    private final Map<String, CallGuard> guards = new ConcurrentHashMap<>();
+    private final RequestBudget route53Budget;
+    private final Map<String, RequestBudget> budgets = new ConcurrentHashMap<>();
     private final Map<String, LoadBalancerApi> apis = new ConcurrentHashMap<>();
 
     /**
@@ -57,10 +56,10 @@ public final class LoadBalancerApis {
     public LoadBalancerApis(AwsClients aws, double rate, Runnable requireLeader, Duration dnsTtl) {
         this.aws = aws;
         this.rate = rate;
-        this.requireLeader = requireLeader;
+        guard = new CallGuard(requireLeader);
         this.dnsTtl = dnsTtl;
         double route53Rate = Math.min(rate, ROUTE53_RATE);
-        route53Guard = new CallGuard(new RequestBudget(route53Rate, route53Rate), requireLeader);
+        route53Budget = new RequestBudget(route53Rate, route53Rate);
     }
 
     /**
@@ -73,14 +72,13 @@ public final class LoadBalancerApis {
     }
 
     private LoadBalancerApi create(LoadBalancerId.Kind kind, String region) {
-        CallGuard guard = guards.computeIfAbsent(
-                region, absent -> new CallGuard(new RequestBudget(rate, rate * BURST_SECONDS), requireLeader));
+        RequestBudget budget = budgets.computeIfAbsent(region, _ -> RequestBudget.ofLoadBalancing(rate));
         return switch (kind) {
             case ELB ->
-                new ClassicLoadBalancerApi(
-                        aws.client(ElasticLoadBalancingClient.builder(), region, guard, new InstanceListFolder()));
-            case ALB -> new TargetGroupApi(aws.client(ElasticLoadBalancingV2Client.builder(), region, guard));
-            case ROUTE53 -> new Route53Api(aws.client(Route53Client.builder(), region, route53Guard), dnsTtl);
+                new ClassicLoadBalancerApi(aws.client(
+                        ElasticLoadBalancingClient.builder(), region, budget, guard, new InstanceListFolder()));
+            case ALB -> new TargetGroupApi(aws.client(ElasticLoadBalancingV2Client.builder(), region, budget, guard));
+            case ROUTE53 -> new Route53Api(aws.client(Route53Client.builder(), region, route53Budget, guard), dnsTtl);
         };
     }
 }

@@ -1,5 +1,6 @@
 package io.github.rollcall.lbmanager.api;
 
+import io.github.rollcall.aws.internal.RequestBudget;
 import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;

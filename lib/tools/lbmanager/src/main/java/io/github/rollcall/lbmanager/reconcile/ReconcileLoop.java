@@ -1,8 +1,8 @@
 package io.github.rollcall.lbmanager.reconcile;
 
+import io.github.rollcall.aws.internal.RequestBudget;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.lbmanager.api.RequestBudget;
 import io.github.rollcall.lbmanager.cordon.CordonWatch;
 import io.github.rollcall.lbmanager.keys.DeletedKeys;
 import io.github.rollcall.lbmanager.keys.KeyIndex;

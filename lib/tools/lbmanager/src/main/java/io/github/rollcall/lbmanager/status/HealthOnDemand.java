@@ -1,8 +1,8 @@
 package io.github.rollcall.lbmanager.status;
 
+import io.github.rollcall.aws.internal.RequestBudget;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.lbmanager.api.RequestBudget;
 import io.github.rollcall.lbmanager.reconcile.Observation;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;

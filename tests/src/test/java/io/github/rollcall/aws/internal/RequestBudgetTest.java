@@ -1,4 +1,4 @@
-package io.github.rollcall.lbmanager.api;
+package io.github.rollcall.aws.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

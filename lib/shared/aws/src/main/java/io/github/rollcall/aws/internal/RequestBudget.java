@@ -1,17 +1,24 @@
-package io.github.rollcall.lbmanager.api;
+package io.github.rollcall.aws.internal;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 
 /**
  * A token bucket like the one with which AWS throttles an account. It starts full. Background requests leave a quarter of the
- * bucket to other requests, so a periodic read never makes a change wait. It is thread-safe.
+ * bucket to other requests, so a periodic read never makes a change wait. AWS throttles by account and region, so
+ * the clients of a region share one budget. It is thread-safe.
  */
 @NullMarked
-public final class RequestBudget {
+public final class RequestBudget implements ExecutionInterceptor {
+    /** "Request throttling for the Elastic Load Balancing API" documents a bucket of 40 requests that refills at 10 per second. */
+    private static final double BURST_SECONDS = 4;
+
     private static final ThreadLocal<Boolean> IS_BACKGROUND = ThreadLocal.withInitial(() -> false);
 
     private final double tokensPerNano;
@@ -30,7 +37,7 @@ public final class RequestBudget {
      * @param rate the tokens that are added per second
      * @param burst the size of the bucket
      */
-    RequestBudget(double rate, double burst) {
+    public RequestBudget(double rate, double burst) {
         this(rate, burst, System::nanoTime, RequestBudget::sleepUninterruptibly);
     }
 
@@ -41,6 +48,17 @@ public final class RequestBudget {
         this.sleep = sleep;
         tokens = capacity;
         refilledAt = nanoTime.getAsLong();
+    }
+
+    /** Returns a budget with the bursts that Elastic Load Balancing allows, at a rate in requests per second. */
+    public static RequestBudget ofLoadBalancing(double rate) {
+        return new RequestBudget(rate, rate * BURST_SECONDS);
+    }
+
+    /** Waits before the request begins, so the wait does not count toward its timeouts. */
+    @Override
+    public void beforeExecution(Context.BeforeExecution context, ExecutionAttributes attributes) {
+        acquire();
     }
 
     /** Runs a task on this thread. Its AWS requests yield to all requests that are made outside this method. */
