@@ -2,6 +2,7 @@ package io.github.rollcall.maintenance.cordon;
 
 import io.github.rollcall.aws.internal.Ec2Instance;
 import io.github.rollcall.loadbalancer.internal.cordon.CordonTags;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonTimes;
 import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
 import io.github.rollcall.loadbalancer.internal.cordon.RegionCordons;
 import io.github.rollcall.tool.IpAddress;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class TagView {
-    private static final Duration LAG = Duration.ofSeconds(15);
+    private static final Duration LAG = CordonTimes.SEEN_BY_ALL;
 
     /** A tag that the script has created, or deleted if it has no value. Without a time, it applies for good. */
     private record Write(Optional<String> value, OptionalLong nanoTime) {}

@@ -6,6 +6,7 @@ import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Run;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.State;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonTimes;
 import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
 import io.github.rollcall.maintenance.balancer.Balancers.Row;
 import io.github.rollcall.maintenance.cordon.CordonStore;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class MemberRemoval {
     /** By then, each tool has either seen the cordon, or has made a registration that a search finds. */
-    private static final Duration SEEN_BY_ALL = Duration.ofSeconds(15);
+    private static final Duration SEEN_BY_ALL = CordonTimes.SEEN_BY_ALL;
 
     private static final int MOST_DEREGISTRATIONS = 3;
 

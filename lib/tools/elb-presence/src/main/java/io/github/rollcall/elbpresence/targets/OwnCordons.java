@@ -5,6 +5,7 @@ import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonTimes;
 import io.github.rollcall.loadbalancer.internal.cordon.HostCordons;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.tool.Log;
@@ -28,12 +29,6 @@ public final class OwnCordons {
     public static final Duration POLL = Duration.ofSeconds(15);
 
     private static final Duration THROTTLED_PATIENCE = Duration.ofSeconds(30);
-
-    /** A read allows a registration for this long. A script's last search comes 15 seconds after its cordon, and tags can lag by 10. */
-    private static final Duration VALIDITY = Duration.ofSeconds(2);
-
-    /** A read keeps a member out for this long. It exceeds the lag of tags, so the next read cannot predate the cordon. */
-    private static final Duration COVER_VALIDITY = Duration.ofSeconds(12);
 
     /** The end of one read, with its retries. */
     private record Read(long endedAt, Optional<RollcallException> failure) {}
@@ -62,12 +57,12 @@ public final class OwnCordons {
 
     /** Starts a read in the background, so that it overlaps with the lookups of the targets. */
     public void readAhead() {
-        var _ = startUnlessRecent(VALIDITY, () -> source.read(THROTTLED_PATIENCE));
+        var _ = startUnlessRecent(CordonTimes.HOST_READ_VALIDITY, () -> source.read(THROTTLED_PATIENCE));
     }
 
     /** Returns the cordons that are in force after a current read. If the period ends first, it returns the last known cordons. */
     public List<Cordon> inForce(Period period) {
-        return after(startUnlessRecent(VALIDITY, () -> source.read(THROTTLED_PATIENCE)), period);
+        return after(startUnlessRecent(CordonTimes.HOST_READ_VALIDITY, () -> source.read(THROTTLED_PATIENCE)), period);
     }
 
     /** Returns the oldest cordon of {@link #inForce} that covers a member. While it stays covered, a failed read is not retried. */
@@ -75,7 +70,9 @@ public final class OwnCordons {
         boolean isPoll = hasStarted() && covering(placement, known.cordons()).isPresent();
         return covering(
                 placement,
-                isPoll ? after(startUnlessRecent(COVER_VALIDITY, source::readOnce), period) : inForce(period));
+                isPoll
+                        ? after(startUnlessRecent(CordonTimes.COVER_VALIDITY, source::readOnce), period)
+                        : inForce(period));
     }
 
     private static Optional<Cordon> covering(Placement placement, List<Cordon> cordons) {

@@ -2,8 +2,8 @@ package io.github.rollcall.lbmanager.cordon;
 
 import com.google.common.collect.Sets;
 import io.github.rollcall.aws.internal.Ec2Instance;
-import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonTimes;
 import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
 import io.github.rollcall.loadbalancer.internal.cordon.RegionCordons;
 import java.util.LinkedHashMap;
@@ -52,7 +52,7 @@ record CordonSightings(Map<String, Sighting> byKey) {
             }
         }
         byKey.forEach((key, earlier) -> {
-            if (earlier.isInForce() && startedAt - earlier.since() < TrafficRule.VISIBLE_WITHIN.toNanos()) {
+            if (earlier.isInForce() && startedAt - earlier.since() < CordonTimes.READ_LAG.toNanos()) {
                 next.merge(key, earlier, (seen, _) -> seen.isInForce() ? seen : earlier);
             }
         });

@@ -8,6 +8,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.internal.cordon.CordonReader;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonTimes;
 import io.github.rollcall.loadbalancer.internal.cordon.RegionCordons;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class CordonWatch implements CordonSource {
-    private static final Duration INTERVAL = Duration.ofSeconds(5);
+    private static final Duration INTERVAL = CordonTimes.REGION_READ_INTERVAL;
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final Duration AFTER_THROTTLING = Duration.ofSeconds(1);
     private static final Duration AFTER_FAILURE = Duration.ofMillis(200);
