@@ -45,6 +45,7 @@ public final class Balancer {
     private final Map<String, Long> recoveredAt = new HashMap<>();
     private final Map<String, String> unusedBecause = new HashMap<>();
     private final Map<String, String> overrides = new HashMap<>();
+    private final Set<String> outside = new HashSet<>();
     private String protocol = "HTTP";
     private Duration healthyAfter = Duration.ofSeconds(10);
     private Duration deregistrationDelay = Duration.ofMinutes(5);
@@ -99,6 +100,15 @@ public final class Balancer {
     public Balancer inDisabledZone(String id) {
         return change(() ->
                 unusedBecause.put(id, "Target is in an Availability Zone that is not enabled for the load balancer"));
+    }
+
+    /** Places addresses outside the group's VPC. AWS lists them in the zone {@code all}, and changes them only with that zone. */
+    public Balancer outsideVpc(String... addresses) {
+        return change(() -> outside.addAll(List.of(addresses)));
+    }
+
+    boolean isOutsideVpc(String address) {
+        return outside.contains(address);
     }
 
     /** Sets the protocol of a target group. With QUIC, a registration needs a server ID. */

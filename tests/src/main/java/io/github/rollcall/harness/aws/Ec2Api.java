@@ -18,6 +18,8 @@ import software.amazon.awssdk.services.ec2.model.DescribeInstancesRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeInstancesResponse;
 import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.Instance;
+import software.amazon.awssdk.services.ec2.model.InstanceIpv4Prefix;
+import software.amazon.awssdk.services.ec2.model.InstanceIpv6Prefix;
 import software.amazon.awssdk.services.ec2.model.InstancePrivateIpAddress;
 import software.amazon.awssdk.services.ec2.model.Reservation;
 import software.amazon.awssdk.services.ec2.model.Tag;
@@ -92,10 +94,22 @@ final class Ec2Api extends Api {
                 .state(state -> state.name(instance.state))
                 .vpcId(instance.vpc)
                 .networkInterfaces(card -> card.privateIpAddresses(instance.addresses.stream()
-                        .map(ip -> InstancePrivateIpAddress.builder()
-                                .privateIpAddress(ip)
-                                .build())
-                        .toList()))
+                                .map(ip -> InstancePrivateIpAddress.builder()
+                                        .privateIpAddress(ip)
+                                        .build())
+                                .toList())
+                        .ipv4Prefixes(instance.prefixes.stream()
+                                .filter(cidr -> !cidr.contains(":"))
+                                .map(cidr -> InstanceIpv4Prefix.builder()
+                                        .ipv4Prefix(cidr)
+                                        .build())
+                                .toList())
+                        .ipv6Prefixes(instance.prefixes.stream()
+                                .filter(cidr -> cidr.contains(":"))
+                                .map(cidr -> InstanceIpv6Prefix.builder()
+                                        .ipv6Prefix(cidr)
+                                        .build())
+                                .toList()))
                 .tags(instance.tags.at(time).entrySet().stream()
                         .map(tag -> Tag.builder()
                                 .key(tag.getKey())

@@ -15,6 +15,7 @@ public final class StandInInstance {
     String state = "running";
     String vpc = StrictAws.VPC;
     List<String> addresses = List.of();
+    List<String> prefixes = List.of();
     private final StrictAws aws;
 
     StandInInstance(StrictAws aws, String id) {
@@ -26,6 +27,11 @@ public final class StandInInstance {
     /** Sets the private addresses. The first is the primary address. */
     public StandInInstance addresses(String... ips) {
         return change(() -> addresses = List.of(ips));
+    }
+
+    /** Sets the delegated prefixes, such as {@code 10.0.1.16/28}. */
+    public StandInInstance prefixes(String... cidrs) {
+        return change(() -> prefixes = List.of(cidrs));
     }
 
     /** Moves the instance to another VPC than that of the target groups. */

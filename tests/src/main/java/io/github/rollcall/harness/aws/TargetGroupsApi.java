@@ -86,13 +86,24 @@ final class TargetGroupsApi extends Api implements ElasticLoadBalancingV2Client 
                                 .target(TargetDescription.builder()
                                         .id(member.id())
                                         .port(member.port())
-                                        .availabilityZone(group.ofAddresses ? StrictAws.ZONE : null)
+                                        .availabilityZone(zone(group, member))
                                         .build())
                                 .targetHealth(health(group, member, time))
                                 .administrativeOverride(override -> override.state(group.overrideOf(member.id())))
                                 .build())
                         .toList())
                 .build();
+    }
+
+    private static String zone(Balancer group, Member member) {
+        if (!group.ofAddresses) {
+            return null;
+        }
+        return group.isOutsideVpc(member.id()) ? "all" : StrictAws.ZONE;
+    }
+
+    private static boolean hasRightZone(Balancer group, TargetDescription target) {
+        return group.isOutsideVpc(target.id()) == "all".equals(target.availabilityZone());
     }
 
     private static TargetHealth health(Balancer group, Member member, long time) {
@@ -139,6 +150,10 @@ final class TargetGroupsApi extends Api implements ElasticLoadBalancingV2Client 
                                 + "'");
             }
         }
+        if (!request.targets().stream().allMatch(target -> hasRightZone(group, target))) {
+            throw error(
+                    "ValidationError", "The Availability Zone must be 'all' only for an IP address outside the VPC");
+        }
         if (group.protocol().endsWith("QUIC")
                 && request.targets().stream().anyMatch(target -> target.quicServerId() == null)) {
             // The API model requires the ID. AWS's wording is not known.
@@ -154,7 +169,12 @@ final class TargetGroupsApi extends Api implements ElasticLoadBalancingV2Client 
     @Override
     public DeregisterTargetsResponse deregisterTargets(DeregisterTargetsRequest request) {
         Balancer group = find(request.targetGroupArn());
-        members(group, request.targets()).forEach(group::deregister);
+        members(
+                        group,
+                        request.targets().stream()
+                                .filter(target -> hasRightZone(group, target))
+                                .toList())
+                .forEach(group::deregister);
         return DeregisterTargetsResponse.builder().build();
     }
 

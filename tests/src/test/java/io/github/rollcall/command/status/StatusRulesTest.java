@@ -84,6 +84,7 @@ class StatusRulesTest {
                 Optional.of(vpc),
                 Optional.of("us-east-1a"),
                 List.of(new Ec2Instance.Address(ip, Optional.of(vpc))),
+                List.of(),
                 tags));
     }
 

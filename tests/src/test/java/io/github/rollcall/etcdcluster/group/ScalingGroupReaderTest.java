@@ -71,6 +71,7 @@ public class ScalingGroupReaderTest {
                     vpc,
                     Optional.empty(),
                     List.of(new Ec2Instance.Address(address.apply(id), vpc)),
+                    List.of(),
                     Map.of()));
         }
     }

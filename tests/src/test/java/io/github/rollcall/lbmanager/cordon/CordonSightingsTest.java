@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CordonSightingsTest {
     private static RegionCordons read(Cordon.State state) {
         Ec2Instance instance = new Ec2Instance(
-                "i-1", Ec2Instance.State.RUNNING, Optional.empty(), Optional.empty(), List.of(), Map.of());
+                "i-1", Ec2Instance.State.RUNNING, Optional.empty(), Optional.empty(), List.of(), List.of(), Map.of());
         Cordon cordon = Cordons.ofInstance().with(state, Optional.empty());
         return new RegionCordons(List.of(new InstanceCordons(instance, List.of(cordon))));
     }

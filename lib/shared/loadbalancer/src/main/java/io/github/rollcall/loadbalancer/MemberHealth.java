@@ -10,8 +10,9 @@ import java.util.stream.Stream;
  *
  * @param word the service's own word for it, such as {@code InService} or {@code unhealthy.draining}
  * @param description the service's reason and description, or empty
+ * @param isOutsideVpc true for an address that its target group lists in the zone {@code all}, such as one in a peered VPC
  */
-public record MemberHealth(Member member, State state, String word, String description) {
+public record MemberHealth(Member member, State state, String word, String description, boolean isOutsideVpc) {
     /** What a description means that has this in it, whatever the word is. */
     private static final Map<String, State> DESCRIPTIONS = Map.of(
             "Target.NotRegistered", State.ABSENT,
@@ -42,6 +43,15 @@ public record MemberHealth(Member member, State state, String word, String descr
         public String words() {
             return name().toLowerCase(Locale.ROOT).replace('_', ' ');
         }
+    }
+
+    /** Creates the health of a member that is not known to be outside the VPC of its load balancer. */
+    public MemberHealth(Member member, State state, String word, String description) {
+        this(member, state, word, description, false);
+    }
+
+    MemberHealth outsideVpc() {
+        return new MemberHealth(member, state, word, description, true);
     }
 
     /** All that the service said about it, such as {@code unused Target.NotInUse}. */

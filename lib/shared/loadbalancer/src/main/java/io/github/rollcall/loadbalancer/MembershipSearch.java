@@ -4,6 +4,8 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.InstanceAddresses;
 import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.loadbalancer.internal.Belonging;
+import io.github.rollcall.loadbalancer.internal.HostAddresses;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -15,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
 import software.amazon.awssdk.services.elasticloadbalancing.model.LoadBalancerDescription;
@@ -42,6 +46,9 @@ public final class MembershipSearch {
     /** More concurrent calls would be throttled. */
     private static final int CONCURRENT_CALLS = 4;
 
+    /** No target group is in this VPC. A member that belongs to an instance there does so whatever the instance's VPC is. */
+    private static final String NO_VPC = "none";
+
     /**
      * A registration that the search has found.
      *
@@ -50,12 +57,11 @@ public final class MembershipSearch {
      */
     public record Found(String label, LoadBalancer loadBalancer, InstanceIdentity instance) {}
 
-    /** A registration in a target group. An address inside the group's VPC means this instance only in its own VPC. */
-    private record Match(TargetGroup group, String memberId, int port, Scope scope) {}
-
-    private enum Scope {
-        ANY_VPC,
-        VPC_OF_GROUP
+    /** A registration in a target group that has the instance's ID or one of its addresses. */
+    private record Match(TargetGroup group, MemberHealth row) {
+        boolean belongsTo(HostAddresses host) {
+            return host.judge(row, Optional.ofNullable(group.vpcId())) == Belonging.OWN;
+        }
     }
 
     private enum SkippedGroups {
@@ -93,7 +99,7 @@ public final class MembershipSearch {
      * Replaces the lookup of {@link #resumeWithAddressLookup}. It is also called for an instance whose address is known, if the region has
      * a target group of type {@code ip}.
      *
-     * @param lookup returns the instance's addresses in canonical form, by the ID of their VPC or by an empty string if that is unknown
+     * @param lookup returns the instance's addresses and prefixes in canonical form, by the ID of their VPC or by an empty string if that is unknown
      */
     public void lookUpAddressesWith(Function<InstanceIdentity, Map<String, Set<String>>> lookup) {
         this.lookup = lookup;
@@ -220,15 +226,17 @@ public final class MembershipSearch {
                         || (group.targetType() == TargetTypeEnum.IP && hasAddress))
                 .filter(group -> !searchedGroups.contains(group.targetGroupArn()))
                 .toList();
+        HostAddresses host = inVpc("");
+        HostAddresses elsewhere = inVpc(NO_VPC);
         ExecutorService pool = Executors.newFixedThreadPool(CONCURRENT_CALLS, new DaemonThreads("search"));
         Map<String, CompletableFuture<List<Match>>> results = new LinkedHashMap<>();
-        groups.forEach(group -> results.put(
-                group.targetGroupArn(), CompletableFuture.supplyAsync(() -> matches(group, instance), pool)));
+        groups.forEach(group ->
+                results.put(group.targetGroupArn(), CompletableFuture.supplyAsync(() -> matches(group, host), pool)));
         pool.shutdown();
         results.forEach((arn, result) -> attempt(
                 () -> {
                     for (Match match : join(result)) {
-                        if (match.scope == Scope.ANY_VPC) {
+                        if (match.belongsTo(elsewhere)) {
                             report(match, found);
                         } else {
                             addressMatches.add(match);
@@ -241,29 +249,28 @@ public final class MembershipSearch {
                 failures));
     }
 
-    private List<Match> matches(TargetGroup group, InstanceIdentity instance) {
-        TargetGroupClient client = TargetGroupClient.of(client(), group, null);
-        return members(group, client).stream()
-                .filter(member -> member.id().equals(instance.id())
-                        || member.id().equals(instance.privateIp())
-                        || member.id().equals(instance.ipv6())
-                        || otherAddresses.contains(member.id()))
-                .map(member -> new Match(
-                        group,
-                        member.id(),
-                        member.port() == null ? group.port() : member.port(),
-                        member.id().equals(instance.id()) || client.isOutside(member)
-                                ? Scope.ANY_VPC
-                                : Scope.VPC_OF_GROUP))
+    /** Returns the instance with all its known addresses, as if they were in this VPC. An empty string stands for any VPC. */
+    private HostAddresses inVpc(String vpcId) {
+        InstanceIdentity instance = identity.get();
+        Set<String> addresses = new HashSet<>(otherAddresses);
+        Stream.of(instance.privateIp(), instance.ipv6())
+                .filter(Objects::nonNull)
+                .forEach(addresses::add);
+        return HostAddresses.of(instance.id(), Map.of(vpcId, addresses));
+    }
+
+    private List<Match> matches(TargetGroup group, HostAddresses host) {
+        return members(group, TargetGroupClient.of(client(), group, null)).stream()
+                .filter(row -> host.has(row.member().id()))
+                .map(row -> new Match(group, row))
                 .toList();
     }
 
     /** Returns the members that are registered or are being drained. A deleted group has none. */
-    private static List<Member> members(TargetGroup group, TargetGroupClient client) {
+    private static List<MemberHealth> members(TargetGroup group, TargetGroupClient client) {
         try {
             return client.health().stream()
                     .filter(health -> health.state() != MemberHealth.State.ABSENT)
-                    .map(MemberHealth::member)
                     .toList();
         } catch (RollcallException e) {
             if (AwsErrors.isNotFound(e)) {
@@ -277,11 +284,12 @@ public final class MembershipSearch {
     private void reportAddresses(Consumer<Found> found, List<RollcallException> groupFailures) {
         Map<String, Set<String>> known = new HashMap<>(addressesByVpc.orElse(Map.of()));
         known.remove("");
+        HostAddresses inKnownVpcs = HostAddresses.of(identity.get().id(), known);
         List<Match> inUnknownVpc = new ArrayList<>();
         for (Match match : addressMatches) {
-            if (known.getOrDefault(match.group.vpcId(), Set.of()).contains(match.memberId)) {
+            if (match.belongsTo(inKnownVpcs)) {
                 report(match, found);
-            } else if (known.values().stream().noneMatch(addresses -> addresses.contains(match.memberId))) {
+            } else if (!inKnownVpcs.has(match.row.member().id())) {
                 inUnknownVpc.add(match);
             }
         }
@@ -290,9 +298,8 @@ public final class MembershipSearch {
         }
         Optional<String> own = vpc.get();
         if (own.isPresent()) {
-            inUnknownVpc.stream()
-                    .filter(match -> own.get().equals(match.group.vpcId()))
-                    .forEach(match -> report(match, found));
+            HostAddresses host = inVpc(own.get());
+            inUnknownVpc.stream().filter(match -> match.belongsTo(host)).forEach(match -> report(match, found));
         } else if (inUnknownVpc.stream()
                         .map(match -> match.group.vpcId())
                         .distinct()
@@ -310,11 +317,14 @@ public final class MembershipSearch {
 
     private void report(Match match, Consumer<Found> found) {
         InstanceIdentity instance = identity.get();
-        String id = match.memberId;
+        String id = match.row.member().id();
+        int port = Objects.requireNonNullElse(match.row.member().port(), match.group.port());
+        boolean isOtherAddress =
+                HostAddresses.of("", Map.of("", otherAddresses)).has(id);
         found.accept(new Found(
-                "tg/" + match.group.targetGroupName() + ":" + match.port,
-                TargetGroupClient.of(client(), match.group, match.port),
-                otherAddresses.contains(id)
+                "tg/" + match.group.targetGroupName() + ":" + port,
+                TargetGroupClient.of(client(), match.group, port),
+                isOtherAddress
                         ? new InstanceIdentity(instance.id(), id, instance.region(), id.contains(":") ? id : null)
                         : instance));
     }

@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescription;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
@@ -157,6 +159,11 @@ public final class TargetGroupClient implements LoadBalancer {
         return vpc;
     }
 
+    /** Returns the addresses that this client has seen in the zone {@code all}, on any port. It makes no request. */
+    public Set<String> addressesOutsideVpc() {
+        return zones.keySet().stream().filter(this::isOutside).map(Member::id).collect(Collectors.toSet());
+    }
+
     /** Returns the port that was given with the group's name, or else the group's own port. */
     public Integer port() {
         return port == null ? ownPort : port;
@@ -196,7 +203,7 @@ public final class TargetGroupClient implements LoadBalancer {
         return rows.stream()
                 .filter(h -> isSame(member, h.member()))
                 .findFirst()
-                .map(h -> new MemberHealth(member, h.state(), h.word(), h.description()))
+                .map(h -> new MemberHealth(member, h.state(), h.word(), h.description(), h.isOutsideVpc()))
                 .orElseGet(() -> MemberHealth.of(member, "unused", "Target.NotRegistered", null));
     }
 
@@ -239,7 +246,7 @@ public final class TargetGroupClient implements LoadBalancer {
     }
 
     /** Whether it is an address that was last seen in the group as one outside the group's VPC. */
-    boolean isOutside(Member member) {
+    private boolean isOutside(Member member) {
         return EVERYWHERE.equals(zones.get(zoneKey(member)));
     }
 
@@ -320,11 +327,12 @@ public final class TargetGroupClient implements LoadBalancer {
     }
 
     private static MemberHealth health(TargetHealthDescription d) {
-        return MemberHealth.of(
+        MemberHealth health = MemberHealth.of(
                 new Member(canonical(d.target().id()), d.target().port()),
                 d.targetHealth().stateAsString(),
                 d.targetHealth().reasonAsString(),
                 d.targetHealth().description());
+        return EVERYWHERE.equals(d.target().availabilityZone()) ? health.outsideVpc() : health;
     }
 
     /** AWS takes an address outside the VPC only with its zone, and others only without; which it is only AWS knows. */

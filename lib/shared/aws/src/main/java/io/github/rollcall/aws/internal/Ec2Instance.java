@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * @param zone the name of the Availability Zone
  * @param addresses the private IPv4 and the IPv6 addresses of all network interfaces, in the order of their device indexes. The
  *     primary address is the first, and an interface's IPv4 addresses come before its IPv6 addresses.
+ * @param prefixes the IPv4 and IPv6 prefixes that are delegated to the network interfaces, in CIDR notation
  */
 @NullMarked
 public record Ec2Instance(
@@ -22,8 +23,9 @@ public record Ec2Instance(
         Optional<String> vpc,
         Optional<String> zone,
         List<Address> addresses,
+        List<Address> prefixes,
         Map<String, String> tags) {
-    /** An address, with the VPC of its network interface if EC2 lists it. */
+    /** An address or a prefix, with the VPC of its network interface if EC2 lists it. */
     public record Address(String ip, Optional<String> vpc) {}
 
     /** The state of an instance in EC2. */
@@ -57,6 +59,7 @@ public record Ec2Instance(
 
     public Ec2Instance {
         addresses = List.copyOf(addresses);
+        prefixes = List.copyOf(prefixes);
         tags = Map.copyOf(tags);
     }
 

@@ -28,8 +28,8 @@ public final class InstanceAddresses {
     private InstanceAddresses() {}
 
     /**
-     * Returns the private IPv4 and the IPv6 addresses of all network interfaces in canonical form, by the ID of their VPC. The
-     * result is empty only for a terminated instance.
+     * Returns the private IPv4 addresses, the IPv6 addresses and the delegated prefixes of all network interfaces in canonical form, by
+     * the ID of their VPC. The result is empty only for a terminated instance.
      *
      * @throws RollcallException if the request fails, or if EC2 does not know the instance or its addresses
      */
@@ -61,7 +61,8 @@ public final class InstanceAddresses {
             if (entry.matches("[0-9a-fA-F:]{17}/?")) {
                 String folder = INTERFACES + entry.replace("/", "") + "/";
                 String vpc = metadata.apply(folder + "vpc-id").orElse("");
-                Stream.concat(lines(metadata, folder + "local-ipv4s"), lines(metadata, folder + "ipv6s"))
+                Stream.of("local-ipv4s", "ipv6s", "ipv4-prefix", "ipv6-prefix")
+                        .flatMap(item -> lines(metadata, folder + item))
                         .forEach(address -> add(addresses, vpc, address));
             }
         }
@@ -72,16 +73,20 @@ public final class InstanceAddresses {
         return metadata.apply(path).orElse("").lines().map(String::strip);
     }
 
-    private static void add(Map<String, Set<String>> addresses, String vpc, String address) {
+    private static void add(Map<String, Set<String>> addresses, String vpc, String addressOrPrefix) {
+        String address = addressOrPrefix.replaceFirst("/\\d{1,3}$", "");
         String canonical = IpAddress.canonical(address);
         if (canonical != null) {
-            addresses.computeIfAbsent(vpc, key -> new HashSet<>()).add(canonical);
+            addresses
+                    .computeIfAbsent(vpc, key -> new HashSet<>())
+                    .add(canonical + addressOrPrefix.substring(address.length()));
         }
     }
 
     private static Listed listed(Ec2Instance instance) {
         Map<String, Set<String>> addresses = new HashMap<>();
-        instance.addresses().forEach(address -> add(addresses, address.vpc().orElse(""), address.ip()));
+        Stream.concat(instance.addresses().stream(), instance.prefixes().stream())
+                .forEach(address -> add(addresses, address.vpc().orElse(""), address.ip()));
         return new Listed(instance.state().isGone(), addresses);
     }
 

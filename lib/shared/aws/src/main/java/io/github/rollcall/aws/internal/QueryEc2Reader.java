@@ -102,6 +102,11 @@ record QueryEc2Reader(Ec2Calls ec2) implements Ec2Reader {
                 vpc,
                 item.text("placement/availabilityZone"),
                 Stream.concat(primary, ofInterfaces).distinct().toList(),
+                item.all("networkInterfaceSet/item")
+                        .flatMap(card -> prefixes(card)
+                                .map(prefix ->
+                                        new Address(prefix, card.text("vpcId").or(() -> vpc))))
+                        .toList(),
                 tags);
     }
 
@@ -110,6 +115,10 @@ record QueryEc2Reader(Ec2Calls ec2) implements Ec2Reader {
                 Stream.concat(
                         card.texts("privateIpAddress"), card.texts("privateIpAddressesSet/item/privateIpAddress")),
                 card.texts("ipv6AddressesSet/item/ipv6Address").sorted());
+    }
+
+    private static Stream<String> prefixes(XmlNode card) {
+        return Stream.concat(card.texts("ipv4PrefixSet/item/ipv4Prefix"), card.texts("ipv6PrefixSet/item/ipv6Prefix"));
     }
 
     private static String content(XmlNode parent, String path) {

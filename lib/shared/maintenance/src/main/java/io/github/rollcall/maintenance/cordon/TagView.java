@@ -42,7 +42,8 @@ final class TagView {
     static Ec2Instance standIn(String id, Optional<String> vpc) {
         List<Ec2Instance.Address> addresses =
                 IpAddress.canonical(id) == null ? List.of() : List.of(new Ec2Instance.Address(id, vpc));
-        return new Ec2Instance(id, Ec2Instance.State.UNKNOWN, Optional.empty(), Optional.empty(), addresses, Map.of());
+        return new Ec2Instance(
+                id, Ec2Instance.State.UNKNOWN, Optional.empty(), Optional.empty(), addresses, List.of(), Map.of());
     }
 
     /** EC2 lists every instance that exists with a known state, or in a VPC. */
@@ -92,6 +93,12 @@ final class TagView {
 
     private static Ec2Instance withTags(Ec2Instance instance, Map<String, String> tags) {
         return new Ec2Instance(
-                instance.id(), instance.state(), instance.vpc(), instance.zone(), instance.addresses(), tags);
+                instance.id(),
+                instance.state(),
+                instance.vpc(),
+                instance.zone(),
+                instance.addresses(),
+                instance.prefixes(),
+                tags);
     }
 }

@@ -4,7 +4,6 @@ import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -32,8 +31,8 @@ public interface LoadBalancerApi {
     /** One that was read, to be changed or asked for its members' health. @param members those that it had then */
     LoadBalancer one(LoadBalancerId id, Set<Member> members);
 
-    /** Returns the VPC of a target group that was read. It makes no request. */
-    default Optional<String> vpc(LoadBalancerId id) {
-        return Optional.empty();
+    /** Returns what is known about the addresses of a target group that was read. It makes no request. */
+    default AddressScope addressScope(LoadBalancerId id) {
+        return AddressScope.ANY;
     }
 }

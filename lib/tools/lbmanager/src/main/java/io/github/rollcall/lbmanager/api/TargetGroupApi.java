@@ -9,7 +9,6 @@ import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -75,7 +74,8 @@ final class TargetGroupApi implements LoadBalancerApi {
     }
 
     @Override
-    public Optional<String> vpc(LoadBalancerId id) {
-        return Optional.ofNullable(groups.get(id)).flatMap(TargetGroupClient::vpc);
+    public AddressScope addressScope(LoadBalancerId id) {
+        TargetGroupClient group = groups.get(id);
+        return group == null ? AddressScope.ANY : new AddressScope(group.vpc(), group.addressesOutsideVpc());
     }
 }

@@ -1,16 +1,13 @@
 package io.github.rollcall.lbmanager.cordon;
 
+import io.github.rollcall.lbmanager.api.AddressScope;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.internal.HostAddresses;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
-import io.github.rollcall.tool.IpAddress;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,53 +18,47 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class BalancerCordons {
     /** No instance has a cordon. */
-    public static final BalancerCordons NONE = new BalancerCordons(Optional.empty(), Map.of(), true);
+    public static final BalancerCordons NONE = new BalancerCordons(Optional.empty(), AddressScope.ANY, List.of(), true);
 
     /** The cordons have not been read. */
-    public static final BalancerCordons UNKNOWN = new BalancerCordons(Optional.empty(), Map.of(), false);
+    public static final BalancerCordons UNKNOWN =
+            new BalancerCordons(Optional.empty(), AddressScope.ANY, List.of(), false);
+
+    private record Host(HostAddresses addresses, InstanceCordons instance) {}
 
     /** The name of the load balancer in a cordon. A domain name has none. */
     private final Optional<String> balancer;
 
-    private final Map<String, List<Cordon>> byIdOrAddress;
+    private final AddressScope scope;
+    private final List<Host> hosts;
     private final boolean isComplete;
 
-    private BalancerCordons(Optional<String> balancer, Map<String, List<Cordon>> byIdOrAddress, boolean isComplete) {
+    private BalancerCordons(Optional<String> balancer, AddressScope scope, List<Host> hosts, boolean isComplete) {
         this.balancer = balancer;
-        this.byIdOrAddress = byIdOrAddress;
+        this.scope = scope;
+        this.hosts = hosts;
         this.isComplete = isComplete;
     }
 
     /**
      * Returns the cordons of these instances.
      *
-     * @param vpc the VPC of a target group
      * @param isComplete false if the cordons of a region could not be read
      */
     public static BalancerCordons of(
-            LoadBalancerId id, Optional<String> vpc, List<InstanceCordons> instances, boolean isComplete) {
+            LoadBalancerId id, AddressScope scope, List<InstanceCordons> instances, boolean isComplete) {
         if (instances.isEmpty()) {
             return isComplete ? NONE : UNKNOWN;
-        }
-        Map<String, List<Cordon>> cordons = new HashMap<>();
-        for (InstanceCordons one : instances) {
-            idAndAddresses(one)
-                    .filter(name -> one.owns(name, vpc))
-                    .forEach(name -> cordons.computeIfAbsent(name, _ -> new ArrayList<>())
-                            .addAll(one.cordons()));
         }
         Optional<String> balancer = switch (id.kind()) {
             case ELB -> Optional.of(Placement.inClassic(id.name(), "").balancer());
             case ALB -> Optional.of(Placement.groupName(id.name()));
             case ROUTE53 -> Optional.empty();
         };
-        return new BalancerCordons(balancer, cordons, isComplete);
-    }
-
-    static Stream<String> idAndAddresses(InstanceCordons one) {
-        return Stream.concat(
-                Stream.of(one.id()),
-                one.instance().ips().stream().map(IpAddress::canonical).filter(Objects::nonNull));
+        List<Host> hosts = instances.stream()
+                .map(one -> new Host(HostAddresses.of(one.instance()), one))
+                .toList();
+        return new BalancerCordons(balancer, scope, hosts, isComplete);
     }
 
     /** Returns false if a member may have a cordon that is not known. */
@@ -77,7 +68,7 @@ public final class BalancerCordons {
 
     /** Returns true if no cordon is known. */
     public boolean isEmpty() {
-        return byIdOrAddress.isEmpty();
+        return hosts.isEmpty();
     }
 
     /** Returns the oldest cordon that keeps a member out. Only the cordon of a whole instance applies to a domain name. */
@@ -95,8 +86,8 @@ public final class BalancerCordons {
 
     /** Returns the members that scripts have removed from this load balancer, and will register again. */
     public Set<Member> recorded() {
-        return byIdOrAddress.values().stream()
-                .flatMap(List::stream)
+        return hosts.stream()
+                .flatMap(host -> host.instance().cordons().stream())
                 .flatMap(cordon -> cordon.members().stream())
                 .map(Cordon.Removed::placement)
                 .filter(placement -> balancer.equals(Optional.of(placement.balancer())))
@@ -105,7 +96,13 @@ public final class BalancerCordons {
     }
 
     private Stream<Cordon> ofInstance(Member member) {
-        return byIdOrAddress.getOrDefault(member.id(), List.of()).stream();
+        return hosts.stream()
+                .filter(host -> host.addresses().has(member.id()))
+                .map(Host::instance)
+                .filter(host -> placement(member)
+                        .map(placed -> host.owns(placed, scope.vpcOf(member)))
+                        .orElse(true))
+                .flatMap(host -> host.cordons().stream());
     }
 
     private Optional<Placement> placement(Member member) {

@@ -1,7 +1,7 @@
 package io.github.rollcall.lbmanager.cordon;
 
-import com.google.common.collect.Sets;
 import io.github.rollcall.aws.internal.Ec2Instance;
+import io.github.rollcall.loadbalancer.internal.HostAddresses;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.CordonTimes;
 import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
@@ -10,10 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cordons that the reads of one region have shown. A read can be older than the previous read, so a cordon that has just begun
@@ -29,6 +28,13 @@ record CordonSightings(Map<String, Sighting> byKey) {
     record Sighting(Ec2Instance instance, Cordon cordon, long since) {
         boolean isInForce() {
             return cordon.state() != Cordon.State.RETURNING;
+        }
+
+        boolean isLike(@Nullable Sighting other) {
+            return other != null
+                    && cordon.equals(other.cordon)
+                    && instance.addresses().equals(other.instance.addresses())
+                    && instance.prefixes().equals(other.instance.prefixes());
         }
 
         InstanceCordons asInstance() {
@@ -63,17 +69,16 @@ record CordonSightings(Map<String, Sighting> byKey) {
         return byKey.values().stream().map(Sighting::asInstance);
     }
 
-    /** Returns the IDs and addresses of the instances whose cordons differ. A renewal is no difference. */
-    Set<String> changedSince(CordonSightings earlier) {
-        return Sets.symmetricDifference(byName(), earlier.byName()).stream()
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toSet());
+    /** Returns the instances whose cordons or addresses differ. A renewal is no difference. */
+    List<HostAddresses> changedSince(CordonSightings earlier) {
+        return Stream.concat(missingFrom(earlier), earlier.missingFrom(this))
+                .map(sighting -> HostAddresses.of(sighting.instance()))
+                .toList();
     }
 
-    private Set<Map.Entry<String, Cordon>> byName() {
-        return byKey.values().stream()
-                .flatMap(one ->
-                        BalancerCordons.idAndAddresses(one.asInstance()).map(name -> Map.entry(name, one.cordon())))
-                .collect(Collectors.toSet());
+    private Stream<Sighting> missingFrom(CordonSightings other) {
+        return byKey.entrySet().stream()
+                .filter(entry -> !entry.getValue().isLike(other.byKey.get(entry.getKey())))
+                .map(Map.Entry::getValue);
     }
 }

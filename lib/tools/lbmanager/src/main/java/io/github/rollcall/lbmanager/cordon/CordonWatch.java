@@ -7,6 +7,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
+import io.github.rollcall.loadbalancer.internal.HostAddresses;
 import io.github.rollcall.loadbalancer.internal.cordon.CordonReader;
 import io.github.rollcall.loadbalancer.internal.cordon.CordonTimes;
 import io.github.rollcall.loadbalancer.internal.cordon.RegionCordons;
@@ -55,9 +56,9 @@ public final class CordonWatch implements CordonSource {
         /**
          * A read for a load balancer has ended. No step sees its result before this method returns.
          *
-         * @param changed the IDs and addresses of the instances whose cordons have changed
+         * @param changed the instances whose cordons have changed
          */
-        void cordonsRead(LoadBalancerId id, Set<String> changed);
+        void cordonsRead(LoadBalancerId id, List<HostAddresses> changed);
     }
 
     /** What is known about one region. Times are values of {@link System#nanoTime()}. */
@@ -180,7 +181,7 @@ public final class CordonWatch implements CordonSource {
         }
         return BalancerCordons.of(
                 id,
-                apis.apply(id).vpc(id),
+                apis.apply(id).addressScope(id),
                 known.stream().flatMap(region -> region.sightings.instances()).toList(),
                 known.stream().allMatch(region -> region.isDenied || region.listedAt.isPresent()));
     }
@@ -269,7 +270,7 @@ public final class CordonWatch implements CordonSource {
     }
 
     private void publish(String name, Region region, CordonSightings next) {
-        Set<String> changed = next.changedSince(region.sightings);
+        List<HostAddresses> changed = next.changedSince(region.sightings);
         region.sightings = next;
         listener.ifPresent(user -> balancersIn(name).forEach(id -> user.cordonsRead(id, changed)));
         notifyAll();

@@ -6,6 +6,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.cordon.CordonWatch;
 import io.github.rollcall.lbmanager.keys.DeletedKeys;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
+import io.github.rollcall.loadbalancer.internal.HostAddresses;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Log;
@@ -198,7 +199,7 @@ public final class ReconcileLoop implements CordonWatch.Listener {
     }
 
     @Override
-    public void cordonsRead(LoadBalancerId id, Set<String> changed) {
+    public void cordonsRead(LoadBalancerId id, List<HostAddresses> changed) {
         LoadBalancerState state = states.get(id);
         if (state == null) {
             return;
@@ -214,7 +215,7 @@ public final class ReconcileLoop implements CordonWatch.Listener {
                                 known.record().existing(),
                                 known.record().cordoned())
                         .flatMap(Set::stream)
-                        .anyMatch(member -> changed.contains(member.id()));
+                        .anyMatch(member -> changed.stream().anyMatch(host -> host.has(member.id())));
         if (isAffected) {
             state.cordonChanged();
         }

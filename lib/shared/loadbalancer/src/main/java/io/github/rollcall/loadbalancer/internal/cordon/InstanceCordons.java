@@ -1,7 +1,8 @@
 package io.github.rollcall.loadbalancer.internal.cordon;
 
 import io.github.rollcall.aws.internal.Ec2Instance;
-import io.github.rollcall.tool.IpAddress;
+import io.github.rollcall.loadbalancer.internal.Belonging;
+import io.github.rollcall.loadbalancer.internal.HostAddresses;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -24,17 +25,27 @@ public record InstanceCordons(Ec2Instance instance, List<Cordon> cordons) {
     }
 
     /**
-     * Returns true if the ID or address of a member stands for this instance.
+     * Returns true if an ID or address stands for this instance. It does not know a member's zone, so judge a listed member with {@link
+     * HostAddresses}.
      *
-     * @param vpc the VPC of the member's target group; without it, an address matches in any VPC
+     * @param vpc the VPC in which the address is resolved; without it, an address matches in any VPC
      */
     public boolean owns(String idOrAddress, Optional<String> vpc) {
-        return idOrAddress.equals(id())
-                || instance.addresses().stream()
-                        .filter(address -> vpc.isEmpty()
-                                || address.vpc().isEmpty()
-                                || address.vpc().equals(vpc))
-                        .anyMatch(address -> idOrAddress.equals(IpAddress.canonical(address.ip())));
+        return HostAddresses.of(instance).judge(idOrAddress, vpc) == Belonging.OWN;
+    }
+
+    /**
+     * Returns true if a member that need not be registered belongs to this instance. AWS lists no zone for an absent member, but a cordon
+     * records only the instance's own members. An address that a cordon has recorded in this target group therefore counts on every port.
+     */
+    public boolean owns(Placement placement, Optional<String> vpc) {
+        String id = placement.member().id();
+        boolean isRecorded = cordons.stream()
+                .flatMap(cordon -> cordon.members().stream())
+                .map(Cordon.Removed::placement)
+                .anyMatch(recorded -> recorded.balancer().equals(placement.balancer())
+                        && recorded.member().id().equals(id));
+        return owns(id, isRecorded ? Optional.empty() : vpc);
     }
 
     /** Returns the oldest cordon that keeps a member of this instance out. */

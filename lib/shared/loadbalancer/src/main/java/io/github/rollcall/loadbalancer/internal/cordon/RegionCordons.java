@@ -24,14 +24,15 @@ public record RegionCordons(List<InstanceCordons> instances) {
         return new RegionCordons(instances.stream().map(InstanceCordons::of).toList());
     }
 
-    /** Returns the cordoned instances that an ID or an address stands for, as {@link InstanceCordons#owns} decides. */
+    /** Returns the cordoned instances that an ID or an address stands for, as {@link InstanceCordons#owns(String, Optional)} decides. */
     public Stream<InstanceCordons> owning(String idOrAddress, Optional<String> vpc) {
         return instances.stream().filter(one -> one.owns(idOrAddress, vpc));
     }
 
     /** Returns the oldest cordon that keeps a member out. */
     public Optional<Cordon> covering(Placement placement, Optional<String> vpc) {
-        return owning(placement.member().id(), vpc)
+        return instances.stream()
+                .filter(one -> one.owns(placement, vpc))
                 .flatMap(one -> one.covering(placement).stream())
                 .findFirst();
     }

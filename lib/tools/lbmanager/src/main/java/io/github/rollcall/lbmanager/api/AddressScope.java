@@ -1,0 +1,22 @@
+package io.github.rollcall.lbmanager.api;
+
+import io.github.rollcall.loadbalancer.Member;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Where AWS resolves the addresses of a target group.
+ *
+ * @param outside the addresses that are known to be outside the group's VPC
+ */
+@NullMarked
+public record AddressScope(Optional<String> vpc, Set<String> outside) {
+    /** An address can be in any VPC. */
+    public static final AddressScope ANY = new AddressScope(Optional.empty(), Set.of());
+
+    /** Returns the VPC of a member's address, or nothing if it can be in any VPC. */
+    public Optional<String> vpcOf(Member member) {
+        return outside.contains(member.id()) ? Optional.empty() : vpc;
+    }
+}
