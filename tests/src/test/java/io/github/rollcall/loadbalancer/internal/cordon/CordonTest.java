@@ -52,6 +52,21 @@ class CordonTest {
     }
 
     @Test
+    void aMissedRollHasItsOwnTagAndCountsEvenIfItIsDamaged() {
+        Cordon missed = cordon(Kind.LASTING, new Scope.Instance(), new Task.Other(), WEB)
+                .withMissed(Optional.of(new Cordon.MissedRoll("colleague", "asg/web and api", NOW)));
+        Map<String, String> tags = CordonTags.format(ID, missed);
+        String key = "rollcall:cordon:5f0c1a2b:missed";
+
+        assertThat(tags).containsEntry(key, "time=2027-01-09T08:00:00Z owner=colleague roll=asg/web and api");
+        assertThat(CordonTags.parse(ID, tags)).containsExactly(missed);
+        tags.put(key, "garbage");
+        assertThat(CordonTags.parse(ID, tags).getFirst().missed()).isPresent();
+        assertThat(CordonTags.format(new Cordon.MissedRoll("colleague", "asg/" + "x".repeat(255), NOW)))
+                .hasSize(CordonTags.LONGEST_VALUE);
+    }
+
+    @Test
     void theFormatIsAsDocumented() {
         Cordon cordon = cordon(Kind.TEMPORARY, new Scope.Instance(), new Task.Job("patch"), WEB, CLASSIC, ADDRESS);
         String members = "elb/old=unhealthy tg/ips:80@10.0.0.5=healthy tg/web:8080=healthy";

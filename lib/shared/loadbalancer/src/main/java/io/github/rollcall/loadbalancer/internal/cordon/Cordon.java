@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * @param id distinguishes the cordons of an instance
  * @param renewed the time, by the clock of AWS, at which a running script last renewed the cordon
  * @param members the registrations that were removed
+ * @param missed the last roll that skipped the instance because of this cordon
  */
 @NullMarked
 public record Cordon(
@@ -23,7 +24,8 @@ public record Cordon(
         Scope scope,
         Origin origin,
         Optional<Instant> renewed,
-        List<Removed> members) {
+        List<Removed> members,
+        Optional<MissedRoll> missed) {
     /** A running script renews its cordon at this interval. */
     public static final Duration RENEWAL = Duration.ofSeconds(15);
 
@@ -88,6 +90,14 @@ public record Cordon(
      */
     public record Origin(String owner, Instant since, String reason, Task task) {}
 
+    /** Who rolled which fleet, and when. The command is not recorded, because it can contain secrets. */
+    public record MissedRoll(String owner, String fleet, Instant time) {
+        /** Returns a phrase such as {@code missed the roll of tg/web by alice at 2027-01-09T08:00:00Z}. */
+        public String describe() {
+            return "missed the roll of " + fleet + " by " + owner + " at " + time;
+        }
+    }
+
     /** What a member was before its removal, from the least to the most that its return must restore. */
     public enum Was {
         /** Somebody else had deregistered it. The cordon covers it, but its end does not register it. */
@@ -125,6 +135,18 @@ public record Cordon(
                         .sorted(Comparator.comparing(
                                 member -> member.placement().toString()))
                         .toList();
+    }
+
+    /** Creates a cordon that has missed no roll. */
+    public Cordon(
+            String id,
+            Kind kind,
+            State state,
+            Scope scope,
+            Origin origin,
+            Optional<Instant> renewed,
+            List<Removed> members) {
+        this(id, kind, state, scope, origin, renewed, members, Optional.empty());
     }
 
     /** Returns true if this cordon keeps a member of its instance out. */
@@ -173,11 +195,21 @@ public record Cordon(
 
     /** Returns this cordon in another state. */
     public Cordon with(State changed, Optional<Instant> renewal) {
-        return new Cordon(id, kind, changed, scope, origin, renewal, members);
+        return new Cordon(id, kind, changed, scope, origin, renewal, members, missed);
     }
 
     /** Returns this cordon with other members. */
     public Cordon with(List<Removed> changed) {
-        return new Cordon(id, kind, state, scope, origin, renewed, changed);
+        return new Cordon(id, kind, state, scope, origin, renewed, changed, missed);
+    }
+
+    /** Returns this cordon with another scope. */
+    public Cordon with(Scope changed) {
+        return new Cordon(id, kind, state, changed, origin, renewed, members, missed);
+    }
+
+    /** Returns this cordon with another record of a missed roll. */
+    public Cordon withMissed(Optional<MissedRoll> changed) {
+        return new Cordon(id, kind, state, scope, origin, renewed, members, changed);
     }
 }

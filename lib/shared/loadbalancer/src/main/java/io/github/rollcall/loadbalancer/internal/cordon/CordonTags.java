@@ -2,6 +2,7 @@ package io.github.rollcall.loadbalancer.internal.cordon;
 
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Kind;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon.MissedRoll;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Origin;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Removed;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Scope;
@@ -44,11 +45,13 @@ public final class CordonTags {
     private static final String REASON = ":reason";
     private static final String TASK = ":task";
     private static final String RENEWED = ":renewed";
+    private static final String MISSED = ":missed";
     private static final String MEMBERS = ":members:";
     private static final String JOB = "job=";
     private static final String ROLL = "roll=";
     private static final String UNKNOWN_OWNER = "unknown";
     private static final Pattern MEMBER = Pattern.compile("((?:elb|tg)/[^:@=]+)(?::(\\d{1,5}))?(?:@([^=]+))?=(\\w+)");
+    private static final Pattern MISSED_ROLL = Pattern.compile("time=(\\S+) owner=(\\S+) roll=(.+)");
 
     private CordonTags() {}
 
@@ -75,8 +78,20 @@ public final class CordonTags {
             case Task.Roll roll -> tags.put(key + TASK, ROLL + roll.fleet());
         }
         cordon.renewed().ifPresent(time -> tags.putAll(renewal(cordon.id(), time)));
+        cordon.missed().ifPresent(roll -> tags.put(missedKey(cordon.id()), format(roll)));
         tags.putAll(members(instance, cordon.id(), cordon.members()));
         return tags;
+    }
+
+    /** Returns the value of the tag that records a missed roll. The fleet comes last, because its name can be too long. */
+    public static String format(MissedRoll roll) {
+        String value = "time=" + seconds(roll.time()) + " owner=" + roll.owner() + " roll=" + roll.fleet();
+        return value.substring(0, Math.min(value.length(), LONGEST_VALUE));
+    }
+
+    /** Returns the key of the tag that records a missed roll. */
+    public static String missedKey(String id) {
+        return PREFIX + id + MISSED;
     }
 
     /** Returns the tag that renews a cordon. */
@@ -151,7 +166,16 @@ public final class CordonTags {
                 scope(fields.getOrDefault("scope", "")),
                 origin,
                 time(tags.getOrDefault(key + RENEWED, "")),
-                members));
+                members,
+                Optional.ofNullable(tags.get(missedKey(id))).map(CordonTags::missedRoll)));
+    }
+
+    private static MissedRoll missedRoll(String value) {
+        Matcher parts = MISSED_ROLL.matcher(Printable.escape(value));
+        return parts.matches()
+                ? new MissedRoll(
+                        parts.group(2), parts.group(3), time(parts.group(1)).orElse(Instant.EPOCH))
+                : new MissedRoll(UNKNOWN_OWNER, "an unknown fleet", Instant.EPOCH);
     }
 
     private static Stream<String> words(String value) {
