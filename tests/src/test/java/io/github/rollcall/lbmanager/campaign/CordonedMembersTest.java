@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CordonedMembersTest {
     private static final String API = "alb/us-east-1/api/multiple/";
     private static final String SINGLE = "alb/us-east-1/api/single/";
+    private static final String IPS = "alb/us-east-1/ips/multiple/";
     private static final String WWW = "route53/us-east-1/Z1/www.example.com/multiple/";
     private static final String READ = "DescribeInstances";
     private static final Duration MOMENT = Duration.ofSeconds(3);
@@ -130,6 +131,54 @@ class CordonedMembersTest {
         etcd.put(API + "i-a:9090");
         time.sleep(WHILE);
         assertThat(members()).containsExactly("i-a", "i-a", "i-b");
+    }
+
+    @Test
+    void aCordonKeepsTheAddressOfAPeeredInstanceOut() {
+        Balancer group = aws.ipTargetGroup("ips").outsideVpc("10.9.0.1", "10.9.0.2");
+        aws.instance("i-a").addresses("10.9.0.1").inVpc("vpc-peered");
+        serve(IPS + "10.9.0.1", IPS + "10.9.0.2");
+        aws.instance("i-a").cordon(Cordons.ofInstance(Placement.inGroup("ips", "10.9.0.1", 8080)));
+        group.deregister(new Member("10.9.0.1", null));
+        time.sleep(WHILE.multipliedBy(2));
+        restart();
+        etcd.put(IPS + "10.9.0.1:9090");
+        time.sleep(WHILE);
+        assertThat(group.registered()).map(Member::id).containsExactly("10.9.0.2");
+        assertNobodyIsPaged();
+
+        aws.instance("i-a").deleteCordons();
+        time.sleep(POLL);
+        assertThat(group.registered()).hasSize(3);
+    }
+
+    @Test
+    void aPeeredInstanceStaysOutOfATargetGroupThatItsCordonHasNotRecorded() {
+        Balancer group = aws.ipTargetGroup("ips").outsideVpc("10.9.0.1");
+        cordonAddresses("i-a", "10.9.0.1");
+        aws.instance("i-a").inVpc("vpc-peered");
+        serve(IPS + "10.9.0.1", IPS + "10.0.0.2");
+        assertThat(group.registered()).map(Member::id).containsExactly("10.0.0.2");
+        assertThat(aws.calls("RegisterTargets")).hasSize(2);
+        assertNobodyIsPaged();
+
+        aws.instance("i-a").deleteCordons();
+        time.sleep(POLL);
+        assertThat(group.registered()).hasSize(2);
+    }
+
+    @Test
+    void aCordonCoversTheAddressesOfADelegatedPrefix() {
+        Balancer group = aws.ipTargetGroup("ips");
+        aws.instance("i-a").addresses("10.0.0.1").prefixes("10.0.1.16/28").cordon(Cordons.ofInstance());
+        serve(IPS + "10.0.1.17", IPS + "10.0.1.33", WWW + "10.0.1.17", WWW + "10.0.1.33");
+        assertThat(group.registered()).map(Member::id).containsExactly("10.0.1.33");
+        assertThat(addresses()).containsExactly("10.0.1.33");
+
+        aws.instance("i-a").deleteCordons();
+        time.sleep(POLL);
+        assertThat(group.registered()).hasSize(2);
+        assertThat(addresses()).hasSize(2);
     }
 
     @Test

@@ -338,16 +338,29 @@ public final class TargetGroupClient implements LoadBalancer {
     /** AWS takes an address outside the VPC only with its zone, and others only without; which it is only AWS knows. */
     @Override
     public void register(List<Member> members) {
+        if (!tryRegister(members, member -> isOutside(member) ? EVERYWHERE : null)) {
+            register(members, member -> EVERYWHERE);
+            // AWS may not list them yet when they are deregistered.
+            members.forEach(member -> zones.put(zoneKey(member), EVERYWHERE));
+        }
+    }
+
+    /** Registers members, or returns false and changes nothing if an address is outside the group's VPC. */
+    public boolean registerUnlessOutsideVpc(List<Member> members) {
+        return tryRegister(members, _ -> null);
+    }
+
+    /** Returns false if AWS demands another zone. */
+    private boolean tryRegister(List<Member> members, Function<Member, String> zone) {
         try {
-            register(members, member -> isOutside(member) ? EVERYWHERE : null);
+            register(members, zone);
+            return true;
         } catch (RollcallException f) {
             // A ValidationError: there is no code of its own.
             if (!ofAddresses || !f.getMessage().contains("Availability Zone")) {
                 throw f;
             }
-            register(members, member -> EVERYWHERE);
-            // AWS may not list them yet when they are deregistered.
-            members.forEach(member -> zones.put(zoneKey(member), EVERYWHERE));
+            return false;
         }
     }
 

@@ -3,7 +3,9 @@ package io.github.rollcall.lbmanager.api;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.RollcallException;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -31,8 +33,19 @@ public interface LoadBalancerApi {
     /** One that was read, to be changed or asked for its members' health. @param members those that it had then */
     LoadBalancer one(LoadBalancerId id, Set<Member> members);
 
-    /** Returns what is known about the addresses of a target group that was read. It makes no request. */
-    default AddressScope addressScope(LoadBalancerId id) {
-        return AddressScope.ANY;
+    /** Returns the VPC of a target group that was read. It makes no request. */
+    default Optional<String> vpc(LoadBalancerId id) {
+        return Optional.empty();
+    }
+
+    /** Returns the addresses that are known to be outside the VPC of a target group that was read. It makes no request. */
+    default Set<String> addressesOutsideVpc(LoadBalancerId id) {
+        return Set.of();
+    }
+
+    /** Registers a member of a load balancer that was read, or returns false if AWS says that its address is outside the VPC. */
+    default boolean registerUnlessOutsideVpc(LoadBalancerId id, Member member) {
+        one(id, Set.of()).register(List.of(member));
+        return true;
     }
 }

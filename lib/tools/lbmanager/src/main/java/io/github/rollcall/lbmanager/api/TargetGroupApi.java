@@ -1,5 +1,6 @@
 package io.github.rollcall.lbmanager.api;
 
+import com.google.common.collect.Sets;
 import io.github.rollcall.aws.internal.RequestBudget;
 import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.loadbalancer.LoadBalancer;
@@ -9,6 +10,7 @@ import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +33,9 @@ final class TargetGroupApi implements LoadBalancerApi {
 
     private final BulkDescribe<TargetGroup> lookup;
     private final ConcurrentMap<LoadBalancerId, TargetGroupClient> groups = new ConcurrentHashMap<>();
+
+    /** Holds the addresses that were not registered because they are outside the VPC, by the ARN of the target group. */
+    private final ConcurrentMap<String, Set<String>> unlistedOutside = new ConcurrentHashMap<>();
 
     TargetGroupApi(ElasticLoadBalancingV2Client client) {
         this.client = client;
@@ -74,8 +79,28 @@ final class TargetGroupApi implements LoadBalancerApi {
     }
 
     @Override
-    public AddressScope addressScope(LoadBalancerId id) {
+    public Optional<String> vpc(LoadBalancerId id) {
+        return Optional.ofNullable(groups.get(id)).flatMap(TargetGroupClient::vpc);
+    }
+
+    @Override
+    public Set<String> addressesOutsideVpc(LoadBalancerId id) {
         TargetGroupClient group = groups.get(id);
-        return group == null ? AddressScope.ANY : new AddressScope(group.vpc(), group.addressesOutsideVpc());
+        return group == null
+                ? Set.of()
+                : Set.copyOf(
+                        Sets.union(group.addressesOutsideVpc(), unlistedOutside.getOrDefault(group.arn(), Set.of())));
+    }
+
+    @Override
+    public boolean registerUnlessOutsideVpc(LoadBalancerId id, Member member) {
+        TargetGroupClient group = groups.get(id);
+        boolean isRegistered = group.registerUnlessOutsideVpc(List.of(member));
+        if (!isRegistered) {
+            unlistedOutside
+                    .computeIfAbsent(group.arn(), _ -> ConcurrentHashMap.newKeySet())
+                    .add(member.id());
+        }
+        return isRegistered;
     }
 }

@@ -1,6 +1,5 @@
 package io.github.rollcall.lbmanager.cordon;
 
-import io.github.rollcall.lbmanager.api.AddressScope;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.HostAddresses;
@@ -45,7 +44,7 @@ public final class BalancerCordons {
      *
      * @param isComplete false if the cordons of a region could not be read
      */
-    public static BalancerCordons of(
+    static BalancerCordons of(
             LoadBalancerId id, AddressScope scope, List<InstanceCordons> instances, boolean isComplete) {
         if (instances.isEmpty()) {
             return isComplete ? NONE : UNKNOWN;
@@ -76,6 +75,14 @@ public final class BalancerCordons {
         return ofInstance(member)
                 .filter(cordon -> placement(member).map(cordon::covers).orElseGet(cordon::coversInstance))
                 .findFirst();
+    }
+
+    /** Returns true if a cordon would keep a member out if its address were outside the VPC of the target group. */
+    public boolean coversIfOutsideVpc(Member member) {
+        return scope.vpc().isPresent()
+                && new BalancerCordons(balancer, AddressScope.ANY, hosts, isComplete)
+                        .covering(member)
+                        .isPresent();
     }
 
     /** Returns true if a cordon keeps a member out of a load balancer, or if a script is putting the member back. */

@@ -179,9 +179,10 @@ public final class CordonWatch implements CordonSource {
                 report(region, new RollcallException(ExitCode.UNAVAILABLE, "EC2 has not responded"));
             }
         }
+        LoadBalancerApi api = apis.apply(id);
         return BalancerCordons.of(
                 id,
-                apis.apply(id).addressScope(id),
+                new AddressScope(api.vpc(id), api.addressesOutsideVpc(id)),
                 known.stream().flatMap(region -> region.sightings.instances()).toList(),
                 known.stream().allMatch(region -> region.isDenied || region.listedAt.isPresent()));
     }

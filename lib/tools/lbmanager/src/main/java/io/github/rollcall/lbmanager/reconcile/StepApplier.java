@@ -20,6 +20,8 @@ import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -154,9 +156,21 @@ final class StepApplier {
     }
 
     private StepResult register(Set<Member> members) {
-        Map<Member, RollcallException> refused = send(members, LoadBalancer::register);
+        // Only a registration shows whether an absent address is inside the VPC, or belongs to a cordoned instance in
+        // another VPC.
+        Set<Member> doubtful = Set.copyOf(Sets.filter(members, situation.state().cordons()::coversIfOutsideVpc));
+        Set<Member> cordoned = new HashSet<>();
+        Map<Member, RollcallException> refused =
+                new LinkedHashMap<>(send(Sets.difference(members, doubtful), LoadBalancer::register));
+        for (Member member : doubtful) {
+            refused.putAll(send(Set.of(member), (_, _) -> {
+                if (!api().registerUnlessOutsideVpc(id, member)) {
+                    cordoned.add(member);
+                }
+            }));
+        }
         recordRefusals(refused);
-        recordChange(Sets.difference(members, refused.keySet()), Set.of());
+        recordChange(Sets.difference(members, Sets.union(refused.keySet(), cordoned)), Set.of());
         return CONTINUE;
     }
 

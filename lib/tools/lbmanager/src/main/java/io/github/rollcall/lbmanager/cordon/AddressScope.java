@@ -1,4 +1,4 @@
-package io.github.rollcall.lbmanager.api;
+package io.github.rollcall.lbmanager.cordon;
 
 import io.github.rollcall.loadbalancer.Member;
 import java.util.Optional;
@@ -11,12 +11,12 @@ import org.jspecify.annotations.NullMarked;
  * @param outside the addresses that are known to be outside the group's VPC
  */
 @NullMarked
-public record AddressScope(Optional<String> vpc, Set<String> outside) {
+record AddressScope(Optional<String> vpc, Set<String> outside) {
     /** An address can be in any VPC. */
-    public static final AddressScope ANY = new AddressScope(Optional.empty(), Set.of());
+    static final AddressScope ANY = new AddressScope(Optional.empty(), Set.of());
 
     /** Returns the VPC of a member's address, or nothing if it can be in any VPC. */
-    public Optional<String> vpcOf(Member member) {
+    Optional<String> vpcOf(Member member) {
         return outside.contains(member.id()) ? Optional.empty() : vpc;
     }
 }
