@@ -2,13 +2,13 @@ package io.github.rollcall.command.status;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.check.internal.Finding;
-import io.github.rollcall.clustercron.history.JobReport;
 import io.github.rollcall.command.status.StatusSection.Remark;
 import io.github.rollcall.etcdcluster.backup.BackupListing;
 import io.github.rollcall.etcdcluster.backup.BackupOptions;
 import io.github.rollcall.etcdcluster.check.BackupRows;
 import io.github.rollcall.etcdcluster.history.Backup;
 import io.github.rollcall.etcdcluster.history.BackupStore;
+import io.github.rollcall.tool.internal.Age;
 import io.github.rollcall.tool.internal.Timeline;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -30,8 +30,8 @@ final class BackupSection {
         }
         newest.ifPresent(backup -> section.rows.add(BackupListing.fieldsOf(backup)));
         section.summarize(newest.map(backup -> "the newest is "
-                                + JobReport.ageText(
-                                        backup.time(), Timeline.system().instant()) + " old")
+                                + Age.of(backup.time(), Timeline.system().instant())
+                                        .text() + " old")
                         .orElse("none")
                 + " in " + store.url());
         return section;

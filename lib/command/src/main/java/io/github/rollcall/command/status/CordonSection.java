@@ -4,13 +4,13 @@ import static io.github.rollcall.command.status.StatusSection.count;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.github.rollcall.clustercron.history.JobReport;
 import io.github.rollcall.command.status.RegionView.Row;
 import io.github.rollcall.command.status.StatusSection.Remark;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
+import io.github.rollcall.tool.internal.Age;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -70,7 +70,8 @@ final class CordonSection {
     private static void add(StatusSection section, RegionView region, InstanceCordons host, Cordon cordon) {
         Optional<String> id = Optional.of(host.id());
         Cordon.Origin origin = cordon.origin();
-        String cordoned = "cordoned by " + origin.owner() + " " + JobReport.ageText(origin.since(), region.now) + " ago"
+        String cordoned = "cordoned by " + origin.owner() + " "
+                + Age.of(origin.since(), region.now).text() + " ago"
                 + (origin.reason().isEmpty() ? "" : ": " + origin.reason());
         String name = cordon.scope() instanceof Cordon.Scope.Instance
                 ? "instance"

@@ -10,6 +10,7 @@ import io.github.rollcall.clustercron.history.RunRecord;
 import io.github.rollcall.clustercron.store.StoreChoice;
 import io.github.rollcall.command.status.StatusSection.Remark;
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.tool.internal.Age;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Instant;
 import java.util.Optional;
@@ -58,10 +59,11 @@ final class JobSection {
 
     private static String describe(Job job, Instant now) {
         String lastRun = job.latest()
-                .map(run -> ": the last run started " + JobReport.ageText(run.started(), now) + " ago"
-                        + (run.end() == null
-                                ? ""
-                                : " and exited with " + run.end().exit()))
+                .map(run ->
+                        ": the last run started " + Age.of(run.started(), now).text() + " ago"
+                                + (run.end() == null
+                                        ? ""
+                                        : " and exited with " + run.end().exit()))
                 .orElse("");
         return job.state(now).label()
                 + job.pause().map(pause -> " " + JobReport.describe(pause)).orElse(lastRun);

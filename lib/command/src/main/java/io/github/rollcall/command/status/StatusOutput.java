@@ -2,11 +2,11 @@ package io.github.rollcall.command.status;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.github.rollcall.clustercron.history.JobReport;
 import io.github.rollcall.command.status.StatusSection.Remark;
 import io.github.rollcall.command.status.StatusSection.State;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.TextTable;
+import io.github.rollcall.tool.internal.PrintableJson;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -129,7 +129,7 @@ record StatusOutput(Optional<String> region, Instant now, List<StatusSection> se
             subjects.add(subject);
             all.add(section.subject.field, section.rows);
         }
-        return JobReport.printed(all);
+        return PrintableJson.withNulls(all);
     }
 
     private JsonArray remarks(String field, Function<StatusSection, List<Remark>> list) {

@@ -1,5 +1,7 @@
 package io.github.rollcall.tool.internal;
 
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
 import java.util.HexFormat;
 import org.jspecify.annotations.NullMarked;
 
@@ -9,6 +11,13 @@ public final class PrintableJson {
     private static final int DELETE = 0x7F;
 
     private PrintableJson() {}
+
+    /** Returns the value as indented and escaped text that ends with a line break. Fields that are null are included. */
+    public static String withNulls(JsonElement value) {
+        GsonBuilder json =
+                new GsonBuilder().serializeNulls().disableHtmlEscaping().setPrettyPrinting();
+        return PrintableJson.escape(json.create().toJson(value)) + "\n";
+    }
 
     /**
      * Escapes DEL, the C1 controls and the format characters, such as the bidirectional controls. Gson leaves them unescaped, and

@@ -2,9 +2,9 @@ package io.github.rollcall.clustercron.election;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.github.rollcall.clustercron.history.JobReport;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.TextTable;
+import io.github.rollcall.tool.internal.PrintableJson;
 import org.jspecify.annotations.NullMarked;
 
 /** Formats the output of {@code --explain}. */
@@ -45,6 +45,6 @@ public final class ElectionReport {
         report.addProperty("self", election.self());
         report.addProperty("rule", election.rule());
         report.add("members", members);
-        return JobReport.printed(report);
+        return PrintableJson.withNulls(report);
     }
 }

@@ -1,11 +1,11 @@
 package io.github.rollcall.clustercron.history;
 
-import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.TextTable;
+import io.github.rollcall.tool.internal.Age;
 import io.github.rollcall.tool.internal.PrintableJson;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -47,8 +47,8 @@ public final class JobReport {
                             .orElse(""),
                     job.state(now).label(),
                     slot(job).orElse(""),
-                    run.map(r -> ageText(age(r.started(), now))).orElse(""),
-                    successAge(job, now).map(JobReport::ageText).orElse(""),
+                    run.map(r -> Age.of(r.started(), now).text()).orElse(""),
+                    successAge(job, now).map(Age::text).orElse(""),
                     job.pause().map(JobReport::describe).orElse(""));
         }
         return table.toString();
@@ -58,29 +58,8 @@ public final class JobReport {
         return job.status().map(status -> status.schedule().slot());
     }
 
-    private static Optional<Duration> successAge(Job job, Instant now) {
-        return job.status().map(JobStatus::lastSuccess).map(time -> age(time, now));
-    }
-
-    /** The clock of the job's node can be ahead of this one. */
-    private static Duration age(Instant time, Instant now) {
-        return time.isAfter(now) ? Duration.ZERO : Duration.between(time, now);
-    }
-
-    /** Returns the age of an event, such as {@code 3h}. */
-    public static String ageText(Instant time, Instant now) {
-        return ageText(age(time, now));
-    }
-
-    /** Rounds down to a unit of which the age has at least two. */
-    private static String ageText(Duration age) {
-        if (age.toDays() >= 2) {
-            return age.toDays() + "d";
-        }
-        if (age.toHours() >= 2) {
-            return age.toHours() + "h";
-        }
-        return age.toMinutes() >= 2 ? age.toMinutes() + "m" : age.toSeconds() + "s";
+    private static Optional<Age> successAge(Job job, Instant now) {
+        return job.status().map(JobStatus::lastSuccess).map(time -> Age.of(time, now));
     }
 
     /** Returns a phrase such as {@code by alice at 2027-01-09T08:00:00Z: migration}. */
@@ -108,7 +87,7 @@ public final class JobReport {
         JsonObject all = new JsonObject();
         all.addProperty("time", now.toString());
         all.add("jobs", rows(jobs, now));
-        return printed(all);
+        return PrintableJson.withNulls(all);
     }
 
     /** Returns one JSON object for each job. */
@@ -133,10 +112,12 @@ public final class JobReport {
             row.addProperty("slot", slot(job).orElse(null));
             row.addProperty(
                     "lastRunAgeSeconds",
-                    job.latest().map(run -> age(run.started(), now).toSeconds()).orElse(null));
+                    job.latest()
+                            .map(run -> Age.of(run.started(), now).duration().toSeconds())
+                            .orElse(null));
             row.addProperty(
                     "lastSuccessAgeSeconds",
-                    successAge(job, now).map(Duration::toSeconds).orElse(null));
+                    successAge(job, now).map(age -> age.duration().toSeconds()).orElse(null));
             row.add("pause", job.pause().map(JobReport::json).orElse(null));
             rows.add(row);
         }
@@ -208,14 +189,7 @@ public final class JobReport {
         JsonObject all = new JsonObject();
         all.addProperty("job", job.name());
         all.add("runs", rows);
-        return printed(all);
-    }
-
-    /** Returns the object as indented text with its null fields. */
-    public static String printed(JsonObject value) {
-        GsonBuilder json =
-                new GsonBuilder().serializeNulls().disableHtmlEscaping().setPrettyPrinting();
-        return PrintableJson.escape(json.create().toJson(value)) + "\n";
+        return PrintableJson.withNulls(all);
     }
 
     static BigDecimal seconds(long millis) {
