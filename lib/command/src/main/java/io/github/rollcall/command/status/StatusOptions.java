@@ -2,7 +2,7 @@ package io.github.rollcall.command.status;
 
 import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.clustercron.store.StoreChoice;
-import io.github.rollcall.ec2.IdentityOptions;
+import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.BackupOptions;
 import io.github.rollcall.lbmanager.ManagerOptions;
@@ -11,7 +11,6 @@ import io.github.rollcall.tool.OptionGroup;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,8 +19,6 @@ import picocli.CommandLine.Option;
 @NullMarked
 @Command(optionListHeading = "Subjects:%n")
 public final class StatusOptions extends OptionGroup {
-    private static final String LITERAL_PREFIX = "--literal-prefix";
-
     @Option(
             names = "--store",
             paramLabel = "URL",
@@ -34,7 +31,7 @@ public final class StatusOptions extends OptionGroup {
             description = "etcd's backups: s3://BUCKET/PREFIX (default: ROLLCALL_BACKUP_URL).")
     private @Nullable String backupUrl;
 
-    @Option(names = LITERAL_PREFIX, description = "Accept an S3 URL whose prefix looks like a mistake.")
+    @Option(names = "--literal-prefix", description = "Accept an S3 URL whose prefix looks like a mistake.")
     private boolean isLiteralPrefix;
 
     @Option(
@@ -70,7 +67,7 @@ public final class StatusOptions extends OptionGroup {
     }
 
     StoreChoice store() {
-        S3Options s3 = filled(new S3Options(), Map.of(LITERAL_PREFIX, isLiteralPrefix));
+        S3Options s3 = S3Options.forReading(isLiteralPrefix);
         return store != null
                 ? StoreChoice.parse("--store", store.strip(), s3)
                 : StoreChoice.parse(
@@ -80,11 +77,7 @@ public final class StatusOptions extends OptionGroup {
     }
 
     BackupOptions backups() {
-        return filled(
-                new BackupOptions(),
-                backupUrl == null
-                        ? Map.of(LITERAL_PREFIX, isLiteralPrefix)
-                        : Map.of(LITERAL_PREFIX, isLiteralPrefix, "--backup-url", backupUrl));
+        return BackupOptions.forReading(backupUrl, S3Options.forReading(isLiteralPrefix), environment());
     }
 
     String configPath() {
@@ -92,12 +85,12 @@ public final class StatusOptions extends OptionGroup {
     }
 
     ManagerOptions.Changes changes() {
-        return filled(new ManagerOptions.Changes(), policy == null ? Map.of() : Map.of("--policy", policy));
+        return policy == null ? new ManagerOptions.Changes() : ManagerOptions.Changes.withPolicy(policy);
     }
 
     /** Returns the ID of this instance, for {@code asg/self}. */
     String self() {
-        return filled(new IdentityOptions(), Map.of()).instance().id();
+        return new InstanceMetadataClient(environment()).identity().id();
     }
 
     Map<String, String> variables() {
@@ -106,13 +99,5 @@ public final class StatusOptions extends OptionGroup {
 
     private boolean isSet(String variable) {
         return !environment().getOrDefault(variable, "").isBlank();
-    }
-
-    /** The groups of the other tools also have options that change something, so they are not part of this command. */
-    private <T extends OptionGroup> T filled(T group, Map<String, ?> values) {
-        group.readEnvironment(environment());
-        CommandLine line = new CommandLine(group);
-        values.forEach((name, value) -> line.getCommandSpec().findOption(name).setValue(value));
-        return group;
     }
 }

@@ -187,6 +187,13 @@ public final class ManagerOptions {
                                 + " 0 removes them immediately (default: ${DEFAULT-VALUE}).")
         private Duration switchTimeout = Duration.ofMinutes(10);
 
+        /** Returns the default options with another value of {@code --policy}. */
+        public static Changes withPolicy(String policy) {
+            Changes changes = new Changes();
+            changes.policy = policy;
+            return changes;
+        }
+
         /** Returns the planner for these options. */
         Planner planner() {
             return new Planner(rules(), dnsTtl);

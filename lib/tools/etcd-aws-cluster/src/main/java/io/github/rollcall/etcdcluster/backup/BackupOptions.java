@@ -16,6 +16,7 @@ import io.github.rollcall.tool.Shutdown;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -39,7 +40,7 @@ public final class BackupOptions extends OptionGroup {
     private @Nullable String url;
 
     @Mixin
-    private final S3Options s3 = new S3Options();
+    private final S3Options s3;
 
     @Option(
             names = "--backup-temp-dir",
@@ -65,7 +66,28 @@ public final class BackupOptions extends OptionGroup {
     private boolean keepAll;
 
     /** Creates the options with their default values. */
-    public BackupOptions() {}
+    public BackupOptions() {
+        this(new S3Options());
+    }
+
+    private BackupOptions(S3Options s3) {
+        this.s3 = s3;
+    }
+
+    /**
+     * Returns the options of another command that only reads the backups.
+     *
+     * @param url the value of that command's {@code --backup-url}, or null to use the variable
+     * @param s3 the options for S3
+     * @param environment the command's variables
+     * @return the options
+     */
+    public static BackupOptions forReading(@Nullable String url, S3Options s3, Map<String, String> environment) {
+        BackupOptions options = new BackupOptions(s3);
+        options.url = url;
+        options.readEnvironment(environment);
+        return options;
+    }
 
     /**
      * Validates the options and opens the store. This makes no request, and loads S3 classes only if a store is configured.

@@ -24,6 +24,13 @@ public final class S3Options extends OptionGroup {
     @Option(names = "--no-sse", description = "Do not request server-side encryption; the bucket's default applies.")
     private boolean noSse;
 
+    /** Returns the options of a command that only reads, and therefore selects no encryption. */
+    public static S3Options forReading(boolean isLiteralPrefix) {
+        S3Options options = new S3Options();
+        options.isLiteral = isLiteralPrefix;
+        return options;
+    }
+
     /** Returns the encryption that the options select, or empty if they select none. Fails with exit code 64 if they are invalid. */
     public Optional<Encryption> encryption() {
         check(
