@@ -38,6 +38,11 @@ public final class Log {
 
     private static final Logger ROOT = Logger.getLogger("");
 
+    static {
+        LogQueue.OF_PROCESS.onDropped(
+                lines -> of("log").warn("dropped lines because the reader of the log was too slow", "lines", lines));
+    }
+
     private final String subject;
 
     private Log(String subject) {

@@ -15,7 +15,8 @@ class LogQueueTest {
     private final List<String> written = new CopyOnWriteArrayList<>();
 
     private LogQueue started(int capacity, Duration patience) {
-        LogQueue queue = new LogQueue(capacity, patience, count -> written.add("dropped " + count));
+        LogQueue queue = new LogQueue(capacity, patience);
+        queue.onDropped(count -> written.add("dropped " + count));
         queue.start();
         return queue;
     }

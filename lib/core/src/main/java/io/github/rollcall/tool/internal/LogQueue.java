@@ -1,7 +1,6 @@
 package io.github.rollcall.tool.internal;
 
 import io.github.rollcall.tool.DaemonThreads;
-import io.github.rollcall.tool.Log;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class LogQueue {
     /** The queue of this process. */
-    public static final LogQueue OF_PROCESS = new LogQueue(1024 * 1024, Duration.ofMillis(200), LogQueue::warn);
+    public static final LogQueue OF_PROCESS = new LogQueue(1024 * 1024, Duration.ofMillis(200));
 
     /** The time that the remaining lines get before the process exits. */
     public static final Duration AT_EXIT = Duration.ofSeconds(2);
@@ -30,9 +29,9 @@ public final class LogQueue {
 
     private final int capacity;
     private final Duration patience;
-    private final LongConsumer reportDropped;
     private final Deque<Write> waiting = new ArrayDeque<>();
     private volatile @Nullable Thread writer;
+    private volatile LongConsumer reportDropped = _ -> {};
     private long size;
     private long submitted;
     private long finished;
@@ -44,16 +43,15 @@ public final class LogQueue {
      *
      * @param capacity the number of characters that may wait
      * @param patience how long a caller waits for its write
-     * @param reportDropped receives the number of dropped writes, at their position in the order
      */
-    LogQueue(int capacity, Duration patience, LongConsumer reportDropped) {
+    LogQueue(int capacity, Duration patience) {
         this.capacity = capacity;
         this.patience = patience;
-        this.reportDropped = reportDropped;
     }
 
-    private static void warn(long lines) {
-        Log.of("log").warn("dropped lines because the reader of the log was too slow", "lines", lines);
+    /** Sets the receiver of the number of dropped writes. It is called at their position in the order. */
+    public void onDropped(LongConsumer report) {
+        reportDropped = report;
     }
 
     /** Starts the thread. Until then, each write runs on its caller's thread. */
