@@ -119,13 +119,13 @@ class MixedFleetTest extends StoreScene {
             }
         }
 
-        List<Integer> exits = Stream.of(previous(store), current(store), current(store))
+        List<Integer> exits = Stream.of(current(store), previous(store), current(store))
                 .map(tool -> job(tool.env("TZ", zone), group.master(), options, "sh", "-c", "echo >>ran")
                         .run()
                         .exit())
                 .toList();
 
-        assertThat(exits).containsExactly(1, 0, 1);
+        assertThat(exits).containsExactly(0, 1, 1);
         assertThat(lines("ran")).hasSize(1);
     }
 

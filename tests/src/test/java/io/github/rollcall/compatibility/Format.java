@@ -18,7 +18,9 @@ public enum Format {
     /** This sample adds Route 53 changes, imported keys, the optional fields of the scripts' records, and marks of deregistrations. */
     V7("0.19.0"),
     /** This version adds lbmanager's records of existing and retiring members, and the lock in S3. */
-    V8("0.20.0");
+    V8("0.20.0"),
+    /** This version adds cordons, which replace the scripts' records, and the schedules, manual runs and pause reasons of jobs. */
+    V9("0.21.0");
 
     private final String release;
 

@@ -71,6 +71,9 @@ class InterfacesTest {
             Interfaces now = new Interfaces();
             features.observeLists(lab, now);
             features.observeCheck(now);
+            try (CordonSample cordons = CordonSample.of(Format.newest())) {
+                now.addJson("rollcall status --json", cordons.status(InProcess.script("RollcallCommand")));
+            }
             await().untilAsserted(() -> {
                 fleet.observe(now);
                 features.observeWatch(now);

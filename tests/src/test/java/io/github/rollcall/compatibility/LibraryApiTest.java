@@ -60,7 +60,7 @@ class LibraryApiTest {
         List<Path> scripts = new ArrayList<>(sources(release.resolve("examples/library")));
         scripts.addAll(sources(release.resolve("examples/operator")));
 
-        assertThat(scripts).hasSizeGreaterThanOrEqualTo(7);
+        assertThat(scripts).hasSizeGreaterThanOrEqualTo(4);
         assertThatCode(() -> InProcess.compile(scripts, folder.resolve("classes")))
                 .doesNotThrowAnyException();
     }

@@ -37,7 +37,7 @@ final class OptionalFeatures implements AutoCloseable {
     void runJobs() {
         succeeded(job("nightly", "echo all done"));
         assertThat(job("broken", "echo no disk; exit 3").exit()).isEqualTo(3);
-        succeeded(clustercron("pause", "nightly"));
+        succeeded(clustercron("pause", "nightly", "--reason", "repair"));
     }
 
     /** The expectation is 50 years, so a recorded job is not overdue when a test reads it. */

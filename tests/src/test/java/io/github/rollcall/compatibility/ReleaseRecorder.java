@@ -14,6 +14,7 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.harness.aws.StrictAws;
@@ -95,11 +96,7 @@ class ReleaseRecorder {
             new StoreSample(to.resolve("lock-store")).record(features.s3, features.bucket, "cron/jobs/locked/lock");
         }
         recordReplacement(tools.get("lbmanager"), to);
-        recordMembersThatAreOut(StoredScriptRecordsTest.SCRIPT, 2, folder, to.resolve("members-out"));
-        try (EtcdServer etcd = EtcdServer.start("--enable-v2")) {
-            String script = recordsWithFields(etcd);
-            recordMembersThatAreOut(script, 3, folder, to.resolve("members-out-with-fields"));
-        }
+        recordCordons(tools, interfaces, folder, to);
         recordDnsChanges(tools.get("lbmanager"), to);
         recordImport(tools.get("lbmanager"), to);
         recordDepartureMarks(tools.get("elb-presence"), Files.createDirectory(to.resolve("departure-marks")));
@@ -175,30 +172,37 @@ class ReleaseRecorder {
         new StoreSample(to.resolve("heartbeat-store")).record(features.s3, features.bucket, "cron/");
     }
 
-    private static void recordMembersThatAreOut(String text, int count, Path folder, Path to) throws IOException {
-        Path state = Files.createTempDirectory(folder, "script");
-        Path script = Files.writeString(state.resolve("patch.jsh"), text);
-        try (StrictAws aws = StrictAws.inRealTime().withoutLimits()) {
-            StoredScriptRecordsTest.targetGroup(aws).with("10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4");
-            aws.targetGroup("fleet").with("i-1");
-            Run run = PreviousRelease.tool("Shell")
-                    .aws(aws.url())
-                    .env("XDG_STATE_HOME", state.toString())
-                    .args(script.toString())
-                    .start();
-            assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isEqualTo(1);
-        }
-        Files.createDirectory(to);
-        List<Path> records = StoredScriptRecordsTest.records(state.resolve(StoredScriptRecordsTest.RECORDS));
-        assertThat(records).hasSize(count);
-        for (Path file : records) {
-            Files.copy(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+    private static void recordCordons(Map<String, ToolRunner> tools, Interfaces interfaces, Path folder, Path to)
+            throws IOException {
+        try (CordonSample sample = new CordonSample();
+                EtcdServer etcd = EtcdServer.start()) {
+            write(
+                    to.resolve("cordon-tags.json"),
+                    sample.record(tools.get("rollcall"), PreviousRelease.tool("Shell"), folder));
+            String status = sample.status(tools.get("rollcall"));
+            Files.writeString(to.resolve("cordon-status.json"), status);
+            interfaces.addJson("rollcall status --json", status);
+
+            CordonSample.Case out = CordonSample.Case.LASTING;
+            for (String id : List.of(out.instance(), out.peer())) {
+                etcd.put("/lbManager/alb/us-east-1/" + out.group() + "/multiple/" + id, "");
+            }
+            succeeded(sample.once(tools.get("lbmanager"), etcd).run());
+            write(to.resolve("cordoned-keys.json"), etcd.all("/"));
+
+            Path state = Files.createDirectory(to.resolve("cordon-state"));
+            try (ToolRun _ = sample.presence(tools.get("elb-presence"), state).start()) {
+                await().until(() -> Files.exists(state.resolve(".cordons")));
+            }
         }
     }
 
     private static void recordJobStore(OptionalFeatures features, Path to) throws IOException {
         succeeded(features.jobInS3("nightly", "echo all done"));
         assertThat(features.jobInS3("broken", "echo no disk; exit 3").exit()).isEqualTo(3);
+        succeeded(features.withS3Store()
+                .args("--instance-id=" + features.fleet.instance, "--job=manual", "--now", "elb", "web", "true")
+                .run());
         succeeded(features.inS3("pause", "--new", "paused"));
         new StoreSample(to.resolve("job-store")).record(features.s3, features.bucket, "cron/");
         Files.writeString(
@@ -321,23 +325,5 @@ class ReleaseRecorder {
                 interfaces.addCommand(tool, new CommandLine(control).getCommandSpec());
             }
         }
-    }
-
-    /** Leaves out a member that is held, a member that a job took out, and the second member of an interrupted loop. */
-    private static String recordsWithFields(EtcdServer etcd) {
-        return """
-                var timeout = Duration.ofMinutes(2);
-                rc.takeOut("10.0.0.1");
-                try (var master = Rollcall.open("--instance-id=i-1", "--endpoints=%s")) {
-                    master.onMaster("tg/fleet", "patch", timeout, () -> master.whileOut("10.0.0.2", () -> master.run("false")));
-                } catch (RuntimeException expected) {
-                }
-                for (var id : List.of("10.0.0.3", "10.0.0.4")) {
-                    var registrations = rc.registrations(id);
-                    rc.takeOut(registrations, timeout);
-                    rc.run("test", id, "=", "10.0.0.3");
-                    rc.putBack(registrations, timeout);
-                }
-                """.formatted(etcd.url());
     }
 }

@@ -20,6 +20,7 @@ import io.github.rollcall.membership.internal.DnsChangeLog;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -90,12 +91,13 @@ class StoredBalancerRecordsTest {
         String other = IMPORTED.replace("i-1", "i-2");
         try (EtcdServer server = EtcdServer.start("--enable-v2");
                 EtcdConnection etcd = server.connect()) {
+            // The recorded key was the first in its store. Its directory stays when it is deleted.
+            String cluster = setInV2(server, IMPORTED);
             EtcdTransaction copy = etcd.transaction();
-            strings(json(format, "import-keys.json")).forEach(copy::put);
+            strings(json(format, "import-keys.json"))
+                    .forEach((key, value) -> copy.put(key, value.replaceFirst(" \\p{XDigit}+/", " " + cluster + "/")));
             copy.commit();
             assertThat(server.all("/lbManager/")).containsOnlyKeys(IMPORTED);
-            // The recorded key was the first in its store. Its directory stays when it is deleted.
-            setInV2(server, IMPORTED);
             sendToV2(server, "DELETE", IMPORTED, 200);
             setInV2(server, other);
 
@@ -108,20 +110,20 @@ class StoredBalancerRecordsTest {
         }
     }
 
-    static void setInV2(EtcdServer etcd, String key) throws IOException, InterruptedException {
-        sendToV2(etcd, "PUT", key, 201);
+    /** Returns the ID of the cluster. */
+    static String setInV2(EtcdServer etcd, String key) throws IOException, InterruptedException {
+        return sendToV2(etcd, "PUT", key, 201).firstValue("X-Etcd-Cluster-Id").orElseThrow();
     }
 
-    private static void sendToV2(EtcdServer etcd, String method, String key, int status)
+    private static HttpHeaders sendToV2(EtcdServer etcd, String method, String key, int status)
             throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(etcd.url() + "/v2/keys" + key + "?value="))
                 .version(HttpClient.Version.HTTP_1_1)
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();
-        assertThat(HttpClient.newHttpClient()
-                        .send(request, HttpResponse.BodyHandlers.discarding())
-                        .statusCode())
-                .isEqualTo(status);
+        HttpResponse<Void> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.discarding());
+        assertThat(response.statusCode()).isEqualTo(status);
+        return response.headers();
     }
 
     /** AWS still shows the member as healthy, so only the mark can cause a registration. */

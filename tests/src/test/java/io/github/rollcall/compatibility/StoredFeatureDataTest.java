@@ -136,7 +136,7 @@ class StoredFeatureDataTest {
         return succeeded(features.clusterTool(lab).args("--list-backups").run());
     }
 
-    /** A later version may add fields. */
+    /** A later version may add fields. An age is relative to the time of the report, so it is not compared. */
     static void assertContains(JsonElement actual, JsonElement recorded) {
         if (recorded.isJsonArray()) {
             assertThat(actual.getAsJsonArray()).isNotEmpty().hasSameSizeAs(recorded.getAsJsonArray());
@@ -146,10 +146,9 @@ class StoredFeatureDataTest {
                         recorded.getAsJsonArray().get(i));
             }
         } else if (recorded.isJsonObject()) {
-            recorded.getAsJsonObject()
-                    .asMap()
-                    .forEach((name, value) ->
-                            assertContains(actual.getAsJsonObject().get(name), value));
+            recorded.getAsJsonObject().entrySet().stream()
+                    .filter(field -> !field.getKey().endsWith("AgeSeconds"))
+                    .forEach(field -> assertContains(actual.getAsJsonObject().get(field.getKey()), field.getValue()));
         } else {
             assertThat(actual).isEqualTo(recorded);
         }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.harness.ToolCommand;
 import io.github.rollcall.harness.ToolRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,15 +77,17 @@ class StoredRunsTest {
     @EnumSource(from = "V8")
     void aLockInS3KeepsAnotherRunFromStarting(Format format) throws IOException {
         StoreSample sample = new StoreSample(format.sample().resolve("lock-store"));
+        // The first use of a tool installs it, which can take longer than the lock lasts.
+        ToolCommand job = features.lockedJob().args("echo", "ran");
         sample.upload(features.s3, features.bucket);
 
-        ToolRun skipped = features.lockedJob().args("echo", "ran").run();
+        ToolRun skipped = job.run();
 
         assertThat(skipped.out()).as("%s", skipped).isEmpty();
         assertThat(skipped.exit()).isEqualTo(1);
         String lock = sample.entries().getFirst().key();
         features.s3.deleteObject(request -> request.bucket(features.bucket).key(lock));
-        assertThat(succeeded(features.lockedJob().args("echo", "ran").run())).isEqualTo("ran\n");
+        assertThat(succeeded(job.run())).isEqualTo("ran\n");
     }
 
     /** Uploads the sample with another time at which its heartbeats expire. */

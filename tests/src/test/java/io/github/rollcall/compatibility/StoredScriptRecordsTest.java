@@ -20,23 +20,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Opens the files in which a script recorded the members that it took out. */
+/** Opens the files in which a script recorded the members that it took out. The sample has a member of {@code takeOut} and one of a failed block. */
 class StoredScriptRecordsTest {
-    /** The script whose records are the sample. Its block fails, so both members stay out. */
-    static final String SCRIPT = """
-            rc.takeOut(List.of(Registration.of("tg/api", "10.0.0.2")), Duration.ofMinutes(2));
-            rc.whileOut("10.0.0.1", () -> rc.run("false"));
-            """;
-
-    static final String RECORDS = "rollcall/out/" + StrictAws.REGION;
+    private static final String RECORDS = "rollcall/out/" + StrictAws.REGION;
 
     /** The stand-in gives the target group the same ARN in every run, so the records apply without a change. */
-    static Balancer targetGroup(StrictAws aws) {
+    private static Balancer targetGroup(StrictAws aws) {
         return aws.ipTargetGroup("api").deregistrationDelay(Duration.ZERO).healthyAfter(Duration.ZERO);
     }
 
     @ParameterizedTest
-    @EnumSource(from = "V5")
+    @EnumSource(from = "V5", to = "V8")
     void aScriptFindsTheMembersThatAreOutAndPutsThemBack(Format format, @TempDir Path state) throws IOException {
         Path folder = Files.createDirectories(state.resolve(RECORDS));
         for (Path file : records(format.sample().resolve("members-out"))) {
@@ -60,7 +54,7 @@ class StoredScriptRecordsTest {
         }
     }
 
-    static List<Path> records(Path folder) throws IOException {
+    private static List<Path> records(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.filter(file -> file.toString().endsWith(".properties")).toList();
         }

@@ -110,8 +110,8 @@ class CatalogBranchTest extends GitScene {
             serveBranches();
             sh(folder.resolve("www/catalog"), "sha256sum -c SHA256SUMS");
             ToolRunner jbang = plainJbang(url);
-            String pinned = "drain-node@" + url + "/releases/" + PreviousRelease.VERSION + "/jbang-catalog.json";
-            String own = previous + "/examples/operator/drain-node.java";
+            String pinned = "etcd-hosts@" + url + "/releases/" + PreviousRelease.VERSION + "/jbang-catalog.json";
+            String own = previous + "/examples/operator/etcd-hosts.java";
             assertThat(succeeds(jbang.args(pinned, "--version").start())).contains(" " + PreviousRelease.VERSION);
             assertThat(succeeds(jbang.args("--repos", "rollcall=" + url + "/maven,central", own, "--version")
                             .start()))

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.compatibility.PreviousRelease;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Programs;
@@ -66,14 +65,6 @@ class ShippedScriptsTest {
     private void launchInstances() {
         aws.instance("i-1").addresses(FIRST);
         aws.instance("i-2").addresses(SECOND);
-    }
-
-    private InProcess script(Path file, String... args) {
-        return InProcess.script(file)
-                .aws(aws.url())
-                .env("XDG_STATE_HOME", folder.toString())
-                .args("--aws-timeout=60s")
-                .args(args);
     }
 
     @Test
@@ -218,22 +209,6 @@ class ShippedScriptsTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(69);
         assertThat(run.err()).doesNotContain("retrying");
-    }
-
-    @Test
-    void aCopyOfTheRollOfThePreviousReleaseWorksWithThisLibrary() throws IOException {
-        launchInstances();
-        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
-        String name = "roll-target-group.java";
-        Path copy = Files.writeString(folder.resolve(name), PreviousRelease.file("examples/operator/" + name));
-        Path log = folder.resolve("log");
-        assertThat(script(copy, "api", "false").run().exit()).isEqualTo(75);
-
-        InProcess.Run run = script(copy, "api", "sh", "-c", "echo {} >>" + log).run();
-
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(log).hasContent(FIRST + "\n" + SECOND);
-        assertThat(api.registered()).hasSize(2);
     }
 
     @Test

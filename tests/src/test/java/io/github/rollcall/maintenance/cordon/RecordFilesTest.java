@@ -61,7 +61,7 @@ class RecordFilesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(from = "V7")
+    @EnumSource(from = "V7", to = "V8")
     void eachOptionalFieldOfTheSampleIsConverted(Format format) throws IOException {
         try (Stream<Path> files = Files.list(format.sample().resolve("members-out-with-fields"))) {
             for (Path file : files.toList()) {
