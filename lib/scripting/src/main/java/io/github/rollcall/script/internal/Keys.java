@@ -8,7 +8,7 @@ import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.MemberSnapshot;
-import io.github.rollcall.lbmanager.cordon.CordonWatch;
+import io.github.rollcall.lbmanager.cordon.CordonLookup;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.reconcile.CordonRule;
 import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot;
@@ -85,7 +85,7 @@ public final class Keys {
     public List<Difference> differences(AwsClients aws) {
         KeyIndex desired = EtcdPatience.read(this::desiredState);
         LoadBalancerApis apis = new LoadBalancerApis(aws, REQUESTS_PER_SECOND, () -> {});
-        CordonWatch cordons = CordonWatch.once(aws, desired, apis, desired.balancers());
+        CordonLookup cordons = CordonLookup.start(aws, desired, apis, desired.balancers());
         List<Difference> differences = new ArrayList<>();
         for (LoadBalancerId id : new TreeSet<>(desired.balancers())) {
             MemberSnapshot actual = apis.of(id).members(Set.of(id)).get(id);

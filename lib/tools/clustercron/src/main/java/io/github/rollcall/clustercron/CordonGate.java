@@ -3,6 +3,7 @@ package io.github.rollcall.clustercron;
 import io.github.rollcall.clustercron.coordination.CoordinatedRun;
 import io.github.rollcall.clustercron.coordination.CoordinatedRun.Turn;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonRead;
 import io.github.rollcall.loadbalancer.internal.cordon.HostCordons;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -35,13 +36,14 @@ final class CordonGate {
 
     /** A failure is not a warning, because cron would send a mail for each run. */
     private boolean isOpen() {
-        try {
-            cordon = source.read(HostCordons.PATIENCE).stream()
-                    .filter(Cordon::coversInstance)
-                    .findFirst();
-        } catch (RollcallException e) {
-            log.info("cannot read this node's cordons; continuing: " + e.problem());
-        }
+        CordonRead<Optional<Cordon>> read = CordonRead.of(
+                () -> source.read(HostCordons.PATIENCE).stream()
+                        .filter(Cordon::coversInstance)
+                        .findFirst(),
+                Optional.empty(),
+                () -> cordon);
+        read.problem().ifPresent(e -> log.info("cannot read this node's cordons; continuing: " + e.problem()));
+        cordon = read.cordons();
         cordon.ifPresent(found -> log.info("leaving the slot to the other nodes: this node is " + found.describe()));
         return cordon.isEmpty();
     }

@@ -8,7 +8,7 @@ import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.cordon.BalancerCordons;
-import io.github.rollcall.lbmanager.cordon.CordonWatch;
+import io.github.rollcall.lbmanager.cordon.CordonLookup;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.keys.SimilarPathWarner;
@@ -63,7 +63,7 @@ public final class Survey {
     private final int concurrency;
     private final String configPath;
     private final KeyIndex desired;
-    private final CordonWatch cordons;
+    private final CordonLookup cordons;
     private final @Nullable String restored;
     private final Map<LoadBalancerId, ManagedRecord> managed;
     private final Map<LoadBalancerId, Observation> observations = new ConcurrentSkipListMap<>();
@@ -86,7 +86,7 @@ public final class Survey {
         restored = EtcdRestoreGuard.reason(store.cluster(), watcher.state().cluster());
         managed = store.managed();
         Set<LoadBalancerId> ids = Sets.union(desired.balancers(), managed.keySet());
-        cordons = CordonWatch.once(balancers.clients(), desired, apis, ids);
+        cordons = CordonLookup.start(balancers.clients(), desired, apis, ids);
         inParallel(
                 ids.stream()
                         .collect(Collectors.groupingBy(Lane::of, Collectors.toSet()))

@@ -192,6 +192,27 @@ class CordonTest {
     }
 
     @Test
+    void aDenialEndsTheLastKnownCordonsAndAnOutageKeepsThem() {
+        try (Simulation simulation = new Simulation()) {
+            StrictAws aws = new StrictAws(simulation);
+            aws.instance(ID).cordon(Cordons.ofInstance());
+            CordonReader reader = new CordonReader(aws.clients("test", 0), StrictAws.REGION);
+            CordonRead<RegionCordons> first =
+                    CordonRead.of(reader::ofRegion, RegionCordons.NONE, () -> RegionCordons.NONE);
+            aws.fail("DescribeInstances", "ServiceUnavailable", 1);
+            CordonRead<RegionCordons> outage = CordonRead.of(reader::ofRegion, RegionCordons.NONE, first::cordons);
+            aws.deny("DescribeInstances");
+            CordonRead<RegionCordons> denial = CordonRead.of(reader::ofRegion, RegionCordons.NONE, first::cordons);
+
+            assertThat(List.of(first, outage, denial))
+                    .map(read -> read.getClass().getSimpleName() + " "
+                            + read.cordons().instances().size() + " "
+                            + read.problem().isPresent())
+                    .containsExactly("Read 1 false", "Failed 1 true", "Denied 0 true");
+        }
+    }
+
+    @Test
     void aCordonIsWrittenReadAndDeletedOverHttp() {
         try (StrictAws aws = StrictAws.inRealTime()) {
             Map<String, String> variables =

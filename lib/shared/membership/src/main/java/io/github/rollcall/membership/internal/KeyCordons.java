@@ -1,12 +1,12 @@
 package io.github.rollcall.membership.internal;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonRead;
 import io.github.rollcall.loadbalancer.internal.cordon.CordonReader;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.loadbalancer.internal.cordon.RegionCordons;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Finds the cordon because of which lbmanager does not register the member of a key, and logs it once. It reads a region at most every 15
- * seconds. After a failed read, the last known cordons apply. Thread-safe.
+ * seconds. {@link CordonRead} decides what a failure means. Thread-safe.
  */
 @NullMarked
 public final class KeyCordons {
@@ -89,17 +89,16 @@ public final class KeyCordons {
         if (reader.now().isBefore(last.expiry())) {
             return last.cordons();
         }
-        Reading next;
-        try {
-            next = new Reading(SingleAttempt.of(reader::ofRegion), reader.now().plus(VALIDITY));
-        } catch (RollcallException e) {
-            logFailure(key, e);
-            next = AwsErrors.isDenied(e)
-                    ? new Reading(RegionCordons.NONE, reader.now().plus(AFTER_DENIAL))
-                    : new Reading(last.cordons(), reader.now().plus(AFTER_FAILURE));
-        }
-        regions.put(region, next);
-        return next.cordons();
+        CordonRead<RegionCordons> read =
+                CordonRead.of(() -> SingleAttempt.of(reader::ofRegion), RegionCordons.NONE, last::cordons);
+        read.problem().ifPresent(failure -> logFailure(key, failure));
+        Duration validity = switch (read) {
+            case CordonRead.Read<?> _ -> VALIDITY;
+            case CordonRead.Denied<?> _ -> AFTER_DENIAL;
+            case CordonRead.Failed<?> _ -> AFTER_FAILURE;
+        };
+        regions.put(region, new Reading(read.cordons(), reader.now().plus(validity)));
+        return read.cordons();
     }
 
     private Optional<TargetGroupClient> group(MemberKey key) {

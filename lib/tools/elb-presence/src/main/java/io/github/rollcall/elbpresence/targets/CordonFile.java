@@ -36,13 +36,21 @@ final class CordonFile {
         return inForce(CordonTags.parse(instance.get(), tags));
     }
 
+    /** Returns the content of the file, which is empty if there are no cordons. */
+    String text() {
+        return file.line();
+    }
+
     /** Omits the time of the last renewal, so that the file is written only when a cordon changes. */
-    void set(List<Cordon> cordons) {
-        String text = inForce(cordons).stream()
+    String format(List<Cordon> cordons) {
+        return inForce(cordons).stream()
                 .map(cordon -> CordonTags.format(instance.get(), cordon.with(cordon.state(), Optional.empty())))
                 .flatMap(tags -> tags.entrySet().stream())
                 .map(tag -> tag.getKey() + "\t" + tag.getValue())
                 .collect(Collectors.joining("\n"));
+    }
+
+    void set(String text) {
         if (!text.isEmpty()) {
             file.set(text);
         } else if (!file.line().isEmpty()) {

@@ -1,10 +1,10 @@
 package io.github.rollcall.elbpresence.targets;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonRead;
 import io.github.rollcall.loadbalancer.internal.cordon.CordonTimes;
 import io.github.rollcall.loadbalancer.internal.cordon.HostCordons;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
@@ -20,8 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads the instance's cordons for all targets of a run, which share each request. If EC2 denies the read, there are no cordons. After any
- * other failure, the last known cordons apply. Thread-safe.
+ * Reads the instance's cordons for all targets of a run, which share each request. {@link CordonRead} decides what a failure means. Thread-safe.
  */
 @NullMarked
 public final class OwnCordons {
@@ -93,17 +92,17 @@ public final class OwnCordons {
     }
 
     private Read read(Supplier<List<Cordon>> request) {
-        try {
-            known.set(request.get());
-            return new Read(timeline.nanoTime(), Optional.empty());
-        } catch (RollcallException e) {
-            if (!AwsErrors.isDenied(e)) {
-                return new Read(timeline.nanoTime(), Optional.of(e));
+        CordonRead<String> read = CordonRead.of(() -> known.format(request.get()), "", known::text);
+        known.set(read.cordons());
+        Optional<RollcallException> failure = switch (read) {
+            case CordonRead.Read<?> _ -> Optional.empty();
+            case CordonRead.Denied<?> denied -> {
+                logDenial(denied.cause());
+                yield Optional.empty();
             }
-            known.set(List.of());
-            logDenial(e);
-            return new Read(timeline.nanoTime(), Optional.empty());
-        }
+            case CordonRead.Failed<?> failed -> Optional.of(failed.cause());
+        };
+        return new Read(timeline.nanoTime(), failure);
     }
 
     private List<Cordon> after(CompletableFuture<Read> read, Period period) {

@@ -15,7 +15,7 @@ import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.lbmanager.cordon.CordonWatch;
+import io.github.rollcall.lbmanager.cordon.CordonLookup;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.lbmanager.reconcile.Observation;
 import io.github.rollcall.loadbalancer.Member;
@@ -127,7 +127,7 @@ public final class DaemonCheck {
         Fact<AwsClients> account =
                 AwsChecks.account(list, aws, Fact.of(ids.get(0).region()));
         KeyIndex index = stored.orElseThrow().keys();
-        CordonWatch cordons = CordonWatch.forCheck(aws, index, apis);
+        CordonLookup cordons = CordonLookup.forCheck(aws, index, apis);
         ids.stream()
                 .flatMap(id -> index.regionsOf(id).stream())
                 .distinct()
@@ -159,7 +159,7 @@ public final class DaemonCheck {
     }
 
     private Finding members(
-            LoadBalancerId id, CordonWatch cordons, StoredState state, Consumer<Set<Member>> addProbes) {
+            LoadBalancerId id, CordonLookup cordons, StoredState state, Consumer<Set<Member>> addProbes) {
         LoadBalancerApi api = apis.of(id);
         Observation observation;
         try {

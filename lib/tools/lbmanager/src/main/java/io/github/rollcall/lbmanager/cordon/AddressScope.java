@@ -1,5 +1,7 @@
 package io.github.rollcall.lbmanager.cordon;
 
+import io.github.rollcall.lbmanager.api.LoadBalancerApi;
+import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +16,10 @@ import org.jspecify.annotations.NullMarked;
 record AddressScope(Optional<String> vpc, Set<String> outside) {
     /** An address can be in any VPC. */
     static final AddressScope ANY = new AddressScope(Optional.empty(), Set.of());
+
+    static AddressScope of(LoadBalancerApi api, LoadBalancerId id) {
+        return new AddressScope(api.vpc(id), api.addressesOutsideVpc(id));
+    }
 
     /** Returns the VPC of a member's address, or nothing if it can be in any VPC. */
     Optional<String> vpcOf(Member member) {

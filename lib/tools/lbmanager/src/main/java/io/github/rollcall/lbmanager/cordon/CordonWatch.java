@@ -1,52 +1,37 @@
 package io.github.rollcall.lbmanager.cordon;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
-import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.internal.HostAddresses;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonRead;
 import io.github.rollcall.loadbalancer.internal.cordon.CordonReader;
 import io.github.rollcall.loadbalancer.internal.cordon.CordonTimes;
 import io.github.rollcall.loadbalancer.internal.cordon.RegionCordons;
-import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.Log;
-import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.ReconcileQueue;
-import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.Threads;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Lists the cordons of each region that has a load balancer, every 5 seconds and whenever a step needs a newer list. It is
  * thread-safe.
  *
- * <p>In an outage of EC2, steps wait once for at most 5 seconds, because a private subnet may never reach EC2. They then use
- * the last list until a read succeeds. If EC2 denies the read, there are no cordons.
+ * <p>In an outage of EC2, steps wait once, as {@link PendingRead} decides. They then use the cordons that {@link CordonRead} names until a
+ * read succeeds.
  */
 @NullMarked
 public final class CordonWatch implements CordonSource {
-    private static final Duration INTERVAL = CordonTimes.REGION_READ_INTERVAL;
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final Duration AFTER_THROTTLING = Duration.ofSeconds(1);
-    private static final Duration AFTER_FAILURE = Duration.ofMillis(200);
-
     /** Each denied request is an error in CloudTrail. */
     private static final Duration AFTER_DENIAL = Duration.ofMinutes(5);
-
-    /** Nobody waits after this many failures other than throttling. */
-    private static final int ATTEMPTS = 3;
 
     /** Uses the cordons. Its methods must not block, and must not call the watch. */
     public interface Listener {
@@ -61,40 +46,30 @@ public final class CordonWatch implements CordonSource {
         void cordonsRead(LoadBalancerId id, List<HostAddresses> changed);
     }
 
-    /** What is known about one region. Times are values of {@link System#nanoTime()}. */
+    /**
+     * What EC2's last response has shown.
+     *
+     * @param startedAt when that read began, as {@link System#nanoTime()}
+     */
+    private record Listing(CordonSightings sightings, long startedAt) {}
+
+    /** What is known about one region. */
     private static final class Region {
-        final OutageLog outage;
-        CordonSightings sightings = CordonSightings.NONE;
+        CordonRead<Optional<Listing>> last = CordonWarnings.noResponse(Optional.empty());
+        Optional<PendingRead> pending = Optional.empty();
 
-        /** When the last successful read began. */
-        OptionalLong listedAt = OptionalLong.empty();
-
-        /** When the first read since the last successful one was requested. */
-        OptionalLong pendingSince = OptionalLong.empty();
-
-        /** When a step began to wait for that read. A slow start of this process must not use up the wait. */
-        OptionalLong awaitedSince = OptionalLong.empty();
-
-        int failures;
-        boolean isDenied;
-
-        Region(String name) {
-            outage = new OutageLog(Log.of("cordons/" + name));
+        CordonSightings sightings() {
+            return last.cordons().map(Listing::sightings).orElse(CordonSightings.NONE);
         }
 
         boolean isListedSince(long time) {
-            return isDenied || (listedAt.isPresent() && listedAt.getAsLong() - time >= 0);
+            return last.cordons()
+                    .filter(listing -> listing.startedAt() - time >= 0)
+                    .isPresent();
         }
 
-        /** Returns true if the caller has to wait for the pending read. */
-        boolean await(long now) {
-            awaitedSince = OptionalLong.of(awaitedSince.orElse(now));
-            return isPatient(now);
-        }
-
-        boolean isPatient(long now) {
-            long since = awaitedSince.orElse(pendingSince.orElse(now));
-            return !isDenied && failures < ATTEMPTS && now - since < PATIENCE.toNanos();
+        PendingRead pendingAt(long now) {
+            return pending.orElseGet(() -> PendingRead.requestedAt(now));
         }
     }
 
@@ -104,9 +79,8 @@ public final class CordonWatch implements CordonSource {
     private final ReconcileQueue.Scheduler scheduler;
     private final ReconcileQueue<String> reads;
     private final Map<String, Region> regions = new HashMap<>();
+    private final CordonWarnings warnings = new CordonWarnings();
     private Optional<Listener> listener = Optional.empty();
-    private boolean hasLoggedDenial;
-    private boolean isQuiet;
 
     /** Creates a watch, without making a request. */
     public CordonWatch(
@@ -119,21 +93,6 @@ public final class CordonWatch implements CordonSource {
         this.apis = apis;
         this.scheduler = scheduler;
         reads = new ReconcileQueue<>(1, region -> region, this::read, scheduler);
-    }
-
-    /** Starts to read the cordons of these load balancers once, for a command that then calls {@link #await}. */
-    public static CordonWatch once(AwsClients aws, KeyIndex keys, LoadBalancerApis apis, Set<LoadBalancerId> ids) {
-        CordonWatch watch = new CordonWatch(
-                aws, keys, apis::of, new Threads(e -> Log.of("cordons").error("cannot read the cordons: " + e)));
-        ids.forEach(watch::prefetch);
-        return watch;
-    }
-
-    /** Returns a watch that reads on demand and logs no failure, because {@code --check} has a row for that. */
-    public static CordonWatch forCheck(AwsClients aws, KeyIndex keys, LoadBalancerApis apis) {
-        CordonWatch watch = once(aws, keys, apis, Set.of());
-        watch.isQuiet = true;
-        return watch;
     }
 
     /** Repeats the reads for as long as the listener has load balancers in their regions. */
@@ -153,44 +112,32 @@ public final class CordonWatch implements CordonSource {
             Region region = region(name);
             if (!region.isListedSince(nanoTime)) {
                 request(name, region);
-                waits |= region.await(scheduler.nanoTime());
+                PendingRead awaited = region.pending.orElseThrow().awaitedAt(scheduler.nanoTime());
+                region.pending = Optional.of(awaited);
+                waits |= awaited.isWorthWaiting(scheduler.nanoTime());
             }
         }
         return waits ? Optional.empty() : Optional.of(lastKnown(id));
     }
 
-    /** Waits for the first read, and returns the cordons of a load balancer whose members have been read. */
-    public synchronized BalancerCordons await(LoadBalancerId id) {
-        List<Region> needed = keys.regionsOf(id).stream().map(this::region).toList();
-        try {
-            while (needed.stream().anyMatch(one -> one.listedAt.isEmpty() && one.await(scheduler.nanoTime()))) {
-                wait(AFTER_FAILURE.toMillis());
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
-        return lastKnown(id);
-    }
-
     private BalancerCordons lastKnown(LoadBalancerId id) {
-        List<Region> known = keys.regionsOf(id).stream().map(this::region).toList();
-        for (Region region : known) {
-            if (region.listedAt.isEmpty() && !region.isDenied && region.outage.current() == null) {
-                report(region, new RollcallException(ExitCode.UNAVAILABLE, "EC2 has not responded"));
-            }
-        }
-        LoadBalancerApi api = apis.apply(id);
+        List<String> unread = keys.regionsOf(id).stream()
+                .filter(name -> region(name).last.cordons().isEmpty())
+                .toList();
+        unread.forEach(warnings::reportNoResponse);
         return BalancerCordons.of(
                 id,
-                new AddressScope(api.vpc(id), api.addressesOutsideVpc(id)),
-                known.stream().flatMap(region -> region.sightings.instances()).toList(),
-                known.stream().allMatch(region -> region.isDenied || region.listedAt.isPresent()));
+                AddressScope.of(apis.apply(id), id),
+                keys.regionsOf(id).stream()
+                        .flatMap(name -> region(name).sightings().instances())
+                        .toList(),
+                unread.isEmpty());
     }
 
     private Region region(String name) {
         Region region = regions.get(name);
         if (region == null) {
-            region = new Region(name);
+            region = new Region();
             regions.put(name, region);
             request(name, region);
         }
@@ -199,21 +146,23 @@ public final class CordonWatch implements CordonSource {
 
     /** If a read is pending but began too early, the step requests another one when that read has ended. */
     private void request(String name, Region region) {
-        if (region.pendingSince.isEmpty()) {
-            region.pendingSince = OptionalLong.of(scheduler.nanoTime());
+        if (region.pending.isEmpty()) {
+            region.pending = Optional.of(PendingRead.requestedAt(scheduler.nanoTime()));
             reads.add(name);
         }
     }
 
+    /** Only this method changes a region's last result, and it never runs twice at once. */
     private Optional<Duration> read(String name) {
-        return begin(name).flatMap(region -> {
+        return begin(name).map(region -> {
             long startedAt = scheduler.nanoTime();
-            try {
-                RegionCordons read = SingleAttempt.of(() -> new CordonReader(aws, name).ofRegion());
-                return succeeded(name, region, read, startedAt);
-            } catch (RollcallException e) {
-                return failed(name, region, e);
-            }
+            Supplier<Optional<Listing>> request = () -> {
+                RegionCordons cordons = SingleAttempt.of(() -> new CordonReader(aws, name).ofRegion());
+                return Optional.of(
+                        new Listing(region.sightings().after(cordons, startedAt, scheduler.nanoTime()), startedAt));
+            };
+            Listing none = new Listing(CordonSightings.NONE, startedAt);
+            return finish(name, region, CordonRead.of(request, Optional.of(none), region.last::cordons));
         });
     }
 
@@ -221,60 +170,47 @@ public final class CordonWatch implements CordonSource {
     private synchronized Optional<Region> begin(String name) {
         if (listener.isPresent() && balancersIn(name).isEmpty()) {
             regions.remove(name);
+            warnings.forget(name);
         }
         Region region = regions.get(name);
-        if (region != null && region.pendingSince.isEmpty()) {
-            region.pendingSince = OptionalLong.of(scheduler.nanoTime());
+        if (region != null) {
+            region.pending = Optional.of(region.pendingAt(scheduler.nanoTime()));
         }
         return Optional.ofNullable(region);
     }
 
-    private synchronized Optional<Duration> succeeded(String name, Region region, RegionCordons read, long startedAt) {
-        region.outage.recovered();
-        region.listedAt = OptionalLong.of(startedAt);
-        region.pendingSince = OptionalLong.empty();
-        region.awaitedSince = OptionalLong.empty();
-        region.failures = 0;
-        region.isDenied = false;
-        publish(name, region, region.sightings.after(read, startedAt, scheduler.nanoTime()));
-        return listener.map(_ -> INTERVAL);
-    }
-
-    private synchronized Optional<Duration> failed(String name, Region region, RollcallException failure) {
-        if (AwsErrors.isDenied(failure)) {
-            if (!hasLoggedDenial && !isQuiet) {
-                Log.of("cordons").warn("cordons are ignored, because AWS denies ec2:DescribeInstances", "region", name);
+    /** Returns the time until the next read. */
+    private synchronized Duration finish(String name, Region region, CordonRead<Optional<Listing>> read) {
+        PendingRead pending = region.pending.orElseThrow();
+        return switch (read) {
+            case CordonRead.Read<?> _ -> {
+                region.pending = Optional.empty();
+                publish(name, region, read);
+                yield CordonTimes.REGION_READ_INTERVAL;
             }
-            hasLoggedDenial = true;
-            region.isDenied = true;
-            publish(name, region, CordonSightings.NONE);
-            return listener.map(_ -> AFTER_DENIAL);
-        }
-        boolean isThrottled = AwsErrors.isThrottling(failure);
-        region.failures += isThrottled ? 0 : 1;
-        if (region.isPatient(scheduler.nanoTime())) {
-            return Optional.of(isThrottled ? AFTER_THROTTLING : AFTER_FAILURE);
-        }
-        report(region, failure);
-        publish(name, region, region.sightings);
-        return listener.map(_ -> INTERVAL);
+            case CordonRead.Denied<?> _ -> {
+                region.pending = Optional.of(pending.givenUp());
+                publish(name, region, read);
+                yield AFTER_DENIAL;
+            }
+            case CordonRead.Failed<?> failed -> {
+                PendingRead retried = pending.after(failed.cause());
+                region.pending = Optional.of(retried);
+                if (retried.isWorthWaiting(scheduler.nanoTime())) {
+                    yield PendingRead.pauseAfter(failed.cause());
+                }
+                publish(name, region, read);
+                yield CordonTimes.REGION_READ_INTERVAL;
+            }
+        };
     }
 
-    /** The failure is a warning whatever its cause, because the work continues. */
-    private void report(Region region, RollcallException failure) {
-        if (isQuiet) {
-            return;
-        }
-        region.outage.failed(
-                new RollcallException(ExitCode.UNAVAILABLE, "cannot read the cordons: " + failure.problem(), failure),
-                "using the cordons that were last known");
-    }
-
-    private void publish(String name, Region region, CordonSightings next) {
-        List<HostAddresses> changed = next.changedSince(region.sightings);
-        region.sightings = next;
+    private void publish(String name, Region region, CordonRead<Optional<Listing>> read) {
+        warnings.report(name, read);
+        CordonSightings before = region.sightings();
+        region.last = read;
+        List<HostAddresses> changed = region.sightings().changedSince(before);
         listener.ifPresent(user -> balancersIn(name).forEach(id -> user.cordonsRead(id, changed)));
-        notifyAll();
     }
 
     private List<LoadBalancerId> balancersIn(String region) {
