@@ -318,16 +318,22 @@ class ElbPresenceCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"EC2, ok", "ELB, warning", "'EBS,ELB', warning"})
-    void anAttachedTargetIsAWarningOnlyWithElbHealthChecks(String healthChecks, String result) {
+    @CsvSource({
+        "EC2, AZRebalance, ok",
+        "ELB, AZRebalance, warning",
+        "'EBS,ELB', HealthCheck, warning",
+        "ELB, ReplaceUnhealthy, ok"
+    })
+    void anAttachedTargetIsAWarningOnlyWithElbHealthChecks(String healthChecks, String suspended, String result) {
         aws.targetGroup("loose");
         String group = """
                 <DescribeAutoScalingGroupsResponse><DescribeAutoScalingGroupsResult><AutoScalingGroups><member>
                 <AutoScalingGroupName>fleet</AutoScalingGroupName><HealthCheckType>%s</HealthCheckType>
+                <SuspendedProcesses><member><ProcessName>%s</ProcessName></member></SuspendedProcesses>
                 <LoadBalancerNames><member>web</member></LoadBalancerNames>
                 <TargetGroupARNs><member>%s</member></TargetGroupARNs>
                 </member></AutoScalingGroups></DescribeAutoScalingGroupsResult></DescribeAutoScalingGroupsResponse>
-                """.formatted(healthChecks, api.arn());
+                """.formatted(healthChecks, suspended, api.arn());
         iam.answer("autoscaling:DescribeAutoScalingGroups", request -> new Response(200, group));
 
         CheckReport report = CheckReport.of(

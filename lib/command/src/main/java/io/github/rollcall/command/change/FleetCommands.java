@@ -6,6 +6,7 @@ import io.github.rollcall.aws.internal.AutoScalingReader;
 import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.command.names.FleetNames;
 import io.github.rollcall.command.names.HostNames;
+import io.github.rollcall.loadbalancer.internal.ElbHealthChecks;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
 import io.github.rollcall.maintenance.balancer.ScriptClock;
@@ -22,12 +23,10 @@ import io.github.rollcall.tool.internal.StatusLine;
 import java.io.PrintStream;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 
 /** Runs {@code take-out}, {@code put-back} and {@code roll}. Results go to the given stream, and progress to the log. Not thread-safe. */
 @NullMarked
@@ -90,7 +89,8 @@ public final class FleetCommands {
             SingleAttempt.of(() -> reader.membership(id)
                             .filter(membership -> !membership.state().contains("Standby"))
                             .flatMap(membership -> reader.group(membership.group())))
-                    .filter(group -> replacesMembersThatAreOut(group) && warnedAbout.add(group.autoScalingGroupName()))
+                    .filter(group -> ElbHealthChecks.of(group) == ElbHealthChecks.ACTIVE
+                            && warnedAbout.add(group.autoScalingGroupName()))
                     .ifPresent(group -> Log.of(id)
                             .warn("its Auto Scaling group " + Printable.quote(group.autoScalingGroupName())
                                     + " has ELB health checks, and can terminate it while it is out; standby or suspended health checks prevent that;"
@@ -100,12 +100,6 @@ public final class FleetCommands {
                 Log.of(id).warn("cannot tell whether its Auto Scaling group has ELB health checks: " + e.problem());
             }
         }
-    }
-
-    private static boolean replacesMembersThatAreOut(AutoScalingGroup group) {
-        return Objects.toString(group.healthCheckType(), "").contains("ELB")
-                && group.suspendedProcesses().stream()
-                        .noneMatch(process -> "ReplaceUnhealthy".equals(process.processName()));
     }
 
     /** Ends the cordons of a host, and waits until it serves. */

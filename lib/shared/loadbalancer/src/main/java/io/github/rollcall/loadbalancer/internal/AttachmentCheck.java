@@ -31,18 +31,22 @@ public final class AttachmentCheck {
         }
     }
 
-    private record Group(String name, Set<String> attached, boolean usesElbHealthChecks) implements Lookup {
+    private record Group(String name, Set<String> attached, ElbHealthChecks healthChecks) implements Lookup {
         @Override
         public Finding findingFor(String target) {
             String attachment = "attached to the Auto Scaling group " + name;
             if (!attached.contains(target)) {
                 return Finding.ok("not " + attachment);
             }
-            return usesElbHealthChecks
-                    ? Finding.warning(
+            return switch (healthChecks) {
+                case OFF -> Finding.ok(attachment + ", which does not use ELB health checks");
+                case SUSPENDED ->
+                    Finding.ok(attachment + ", which uses ELB health checks, but has suspended ReplaceUnhealthy");
+                case ACTIVE ->
+                    Finding.warning(
                             attachment + ", which uses ELB health checks and may replace a deregistered instance",
-                            "test whether you can keep these checks: see docs/lifecycle.md#test-your-groups-elb-health-checks")
-                    : Finding.ok(attachment + ", which does not use ELB health checks");
+                            "test whether you can keep these checks: see docs/lifecycle.md#test-your-groups-elb-health-checks");
+            };
         }
     }
 
@@ -95,10 +99,6 @@ public final class AttachmentCheck {
         Set<String> attached = new HashSet<>(group.targetGroupARNs());
         attached.addAll(group.loadBalancerNames());
         group.trafficSources().stream().map(TrafficSourceIdentifier::identifier).forEach(attached::add);
-        // The type can be a list, such as EBS,ELB.
-        return new Group(
-                group.autoScalingGroupName(),
-                attached,
-                String.valueOf(group.healthCheckType()).contains("ELB"));
+        return new Group(group.autoScalingGroupName(), attached, ElbHealthChecks.of(group));
     }
 }
