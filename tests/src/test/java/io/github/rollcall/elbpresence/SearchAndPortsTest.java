@@ -147,6 +147,27 @@ class SearchAndPortsTest {
         assertThat(addresses.registered()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leavesWithTheAddressesOfADelegatedPrefixAndOfAPeeredVpc(boolean isRemote) {
+        String macs = "/latest/meta-data/network/interfaces/macs/";
+        metadata.with(macs, "02:00:00:00:00:02/")
+                .with(macs + "02:00:00:00:00:02/vpc-id", "vpc-peered")
+                .with(macs + "02:00:00:00:00:02/local-ipv4s", "10.0.0.1")
+                .with(macs + "02:00:00:00:00:02/ipv4-prefix", "10.0.1.16/28");
+        aws.instance(ID).inVpc("vpc-peered").addresses("10.0.0.1").prefixes("10.0.1.16/28");
+        Balancer peered = aws.ipTargetGroup("peered")
+                .outsideVpc("10.0.0.1", "10.0.1.17", "10.0.1.32")
+                .with("10.0.0.1", "10.0.1.17", "10.0.1.32");
+        Balancer strangers = aws.ipTargetGroup("strangers").with("10.0.0.1", "10.0.1.17");
+
+        Run run = (isRemote ? everywhere.args("--instance-id", ID) : everywhere).run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(peered.registered()).containsExactly(new Member("10.0.1.32", 8080));
+        assertThat(strangers.registered()).hasSize(2);
+    }
+
     @Test
     void aRefusedSearchIsNoSuccess() {
         api.with(ID);
