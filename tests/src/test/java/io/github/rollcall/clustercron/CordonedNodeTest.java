@@ -8,6 +8,7 @@ import io.github.rollcall.clustercron.coordination.CoordinatedRun.Turn;
 import io.github.rollcall.clustercron.coordination.JobPlan;
 import io.github.rollcall.clustercron.history.Expectation;
 import io.github.rollcall.clustercron.history.Recording;
+import io.github.rollcall.clustercron.history.RunIdentity;
 import io.github.rollcall.clustercron.slot.Slot;
 import io.github.rollcall.clustercron.slot.SlotLength;
 import io.github.rollcall.clustercron.store.EtcdJobStore;
@@ -27,6 +28,7 @@ import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.tool.Shutdown;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +94,38 @@ class CordonedNodeTest {
         assertThat(log).contains(Cordons.ofInstance().describe()).doesNotContain("warning");
     }
 
+    /** Records a run on the master that is still going. */
+    private void startEarlierRun(EtcdConnection connection) {
+        Recording recording = new Recording(new Expectation.Unchanged(), Optional.empty());
+        new EtcdJobStore(connection)
+                .recorder(RunIdentity.create("report", "i-1"), Instant.now(), Optional.empty(), recording)
+                .confirmAlive();
+    }
+
+    @Test
+    void aStandbyRunsBesideAnEarlierRunAsTheMasterWould() {
+        try (EtcdConnection connection = EtcdServer.connect(etcd.url())) {
+            startEarlierRun(connection);
+            List<Integer> exits = new ArrayList<>();
+            time.after(Duration.ofMillis(1), () -> exits.add(run("i-2", JOB + "asg web")));
+
+            String log = InProcess.logOf(() -> exits.add(run("i-1", JOB + "asg web")));
+
+            assertThat(exits).containsExactly(0, 1);
+            assertThat(log).doesNotContain("warning");
+        }
+    }
+
+    /** A timer or {@code flock} does not start the master's job while the earlier run is going. */
+    @Test
+    void aStandbyDoesNotRunBesideAnEarlierRunIfTheMasterWasNotStarted() {
+        try (EtcdConnection connection = EtcdServer.connect(etcd.url())) {
+            startEarlierRun(connection);
+
+            assertThat(run("i-2", JOB + "asg web")).isOne();
+        }
+    }
+
     @Test
     void aNodeThatFindsTheSlotTakenReadsNothing() {
         assertThat(run("i-2", JOB + "asg web")).isZero();
@@ -154,8 +188,7 @@ class CordonedNodeTest {
                     }))
                     .isEmpty();
 
-            assertThat(InProcess.logOf(
-                            () -> gate.warnIfUnused(run, host.instant().plusSeconds(60))))
+            assertThat(InProcess.logOf(() -> gate.leaveSlot(run, host.instant().plusSeconds(60))))
                     .contains("warning: not run: no other node has taken the slot, and this node is cordoned by");
         }
         assertThat(time.elapsed()).isBetween(ofSeconds(seconds - 5), ofSeconds(seconds));

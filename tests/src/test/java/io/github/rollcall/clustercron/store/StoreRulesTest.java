@@ -270,6 +270,33 @@ class StoreRulesTest {
             assertThat(ran).containsExactly("i-1", "i-3");
         }
 
+        private CoordinatedRun handOver(boolean isExclusive) {
+            Recording recording = new Recording(new Expectation.Unchanged(), Optional.empty());
+            JobPlan plan = new JobPlan(JOB, Optional.of(hourAt(clock.instant())), isExclusive, recording);
+            CoordinatedRun master = new CoordinatedRun(store, plan, "i-1", clock.shutdown(), clock);
+            assertThat(master.run(Turn.nowWithGrace(() -> false), _ -> SUCCESS)).isEmpty();
+            master.handOver();
+            return master;
+        }
+
+        @ParameterizedTest
+        @CsvSource({"false, i-1 i-2", "true, i-1"})
+        void aHandoverLetsOneStandbyRunBesideAnEarlierRunInThatSlot(boolean isExclusive, String expected) {
+            start("1h", Duration.ofHours(10));
+            time.sleep(ofMinutes(60));
+
+            CoordinatedRun master = handOver(isExclusive);
+            assertThat(master.staysUnusedUntil(clock.instant().plusSeconds(5)))
+                    .as("the master warns if no standby runs")
+                    .isEqualTo(!isExclusive);
+            run("i-2", new Turn(clock.instant().plusSeconds(60), () -> true), _ -> SUCCESS);
+            run("i-3", new Turn(clock.instant().plusSeconds(60), () -> true), _ -> SUCCESS);
+            time.sleep(ofMinutes(60));
+            run("i-4", new Turn(clock.instant().plusSeconds(60), () -> true), _ -> SUCCESS);
+
+            assertThat(String.join(" ", ran)).isEqualTo(expected);
+        }
+
         @Test
         void aNodeThatCannotReachTheStoreRunsNothing() {
             Turn beforeOutage = new Turn(clock.instant(), () -> {

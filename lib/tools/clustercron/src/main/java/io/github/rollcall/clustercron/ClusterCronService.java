@@ -263,7 +263,7 @@ public final class ClusterCronService {
 
     private int afterSkip(CoordinatedRun run) {
         if (cordons.isClosed()) {
-            cordons.warnIfUnused(run, start.plus(grace.orElseThrow()));
+            cordons.leaveSlot(run, start.plus(grace.orElseThrow()));
         }
         return shutdown.isRequested() ? stopped() : skipped(cordons.isClosed() ? Skip.CORDONED : run.skip());
     }

@@ -1,6 +1,7 @@
 package io.github.rollcall.clustercron;
 
 import io.github.rollcall.clustercron.coordination.CoordinatedRun;
+import io.github.rollcall.clustercron.coordination.CoordinatedRun.Role;
 import io.github.rollcall.clustercron.coordination.CoordinatedRun.Turn;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.CordonRead;
@@ -24,6 +25,7 @@ final class CordonGate {
     private final Log log = Log.of("clustercron");
     private final HostCordons source;
     private Optional<Cordon> cordon = Optional.empty();
+    private Role role = Role.STANDBY;
 
     CordonGate(HostCordons source) {
         this.source = source;
@@ -31,6 +33,7 @@ final class CordonGate {
 
     /** Returns the same turn, which also reads the cordon just before a claim. */
     Turn guard(Turn turn) {
+        role = turn.role();
         return new Turn(turn.opensAt(), () -> turn.isEligible().getAsBoolean() && isOpen(), turn.role());
     }
 
@@ -53,9 +56,12 @@ final class CordonGate {
         return cordon.isPresent();
     }
 
-    /** Watches the slot that the run has left, and warns if no other node takes it. A failure of the store must not start the job. */
-    void warnIfUnused(CoordinatedRun run, Instant endOfGrace) {
+    /** Offers the slot to the other nodes, and warns if none takes it. A failure of the store must not start the job. */
+    void leaveSlot(CoordinatedRun run, Instant endOfGrace) {
         String reason = "this node is " + cordon.orElseThrow().describe();
+        if (role != Role.STANDBY) {
+            run.handOver();
+        }
         try {
             if (run.staysUnusedUntil(endOfGrace.plus(TAKEOVER))) {
                 log.warn("not run: no other node has taken the slot, and " + reason);

@@ -13,7 +13,8 @@
  *       {@code RunRulesTest}, and {@code SlotCampaignTest} with a second actor.
  *   <li>Which store holds the jobs, and what depends on its kind: {@code StoreChoice}. Tested by {@code CronCheckTest},
  *       {@code S3StoreTest}.
- *   <li>A standby takes no slot while an earlier run is going: {@code CoordinatedRun}. Tested by {@code StoreRulesTest}.
+ *   <li>A standby takes no slot while an earlier run is going, unless a cordoned master has handed it over: {@code CoordinatedRun},
+ *       {@code CordonGate}. Tested by {@code StoreRulesTest}, {@code CordonedNodeTest}.
  *   <li>A lock is taken over only after it has expired by the store's clock: {@code OverlapLock}, {@code S3Lock}. Tested by
  *       {@code OverlapRulesTest}, {@code S3LockCampaignTest}.
  *   <li>Whether a shell runs the command, and which lines are refused: {@code JobCommand}. Tested by {@code JobCommandTest}.

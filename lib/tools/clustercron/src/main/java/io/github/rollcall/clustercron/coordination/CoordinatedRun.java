@@ -38,7 +38,7 @@ import org.jspecify.annotations.NullMarked;
  * history. If another run holds the lock of {@code --no-overlap}, the node tries once more after 2 seconds.
  *
  * <p>A standby takes no slot while an earlier run is going. The master may have skipped the slot for that reason, because {@code
- * flock} or a timer does not start a job twice on one node.
+ * flock} or a timer does not start a job twice on one node. The exception is a slot that the master has handed over.
  *
  * <p>A standby polls the slot every 2 seconds. A claim is not final, because a node releases it if the command does not start.
  * A node with {@code --grace} that finds a claim therefore watches it for 10 seconds, but not beyond the end of the slot. A
@@ -90,6 +90,7 @@ public final class CoordinatedRun {
     private final Log log = Log.of("clustercron");
     private Optional<SlotClaim> claim;
     private long pauseCheckedAt;
+    private boolean hasHandedOver;
     private Skip skip = Skip.SLOT_IS_TAKEN;
     private Optional<RunReporter> reporter = Optional.empty();
 
@@ -164,7 +165,25 @@ public final class CoordinatedRun {
     }
 
     /**
-     * Watches the slot of a skipped run, at most until its end. Returns true if it stays free although the job is neither paused nor running.
+     * Tells the standbys that the master was started, and would have run the job beside an earlier run. With {@code --no-overlap} it would
+     * not, so nothing is written.
+     */
+    public void handOver() {
+        hasHandedOver = lock.isEmpty();
+        if (hasHandedOver) {
+            JobStore.Claim handover = store.handover(slot().orElseThrow(), identity);
+            try {
+                var _ = retry().get(handover::take);
+            } catch (RollcallException e) {
+                // This matters only during an earlier run, and the caller warns if the slot stays unused.
+                log.info("could not hand the slot over: " + e.getMessage());
+            }
+        }
+    }
+
+    /**
+     * Watches the slot of a skipped run, at most until its end. Returns true if it stays free although the job is neither paused
+     * nor held up by an earlier run.
      *
      * @throws RollcallException if the store fails
      */
@@ -173,7 +192,7 @@ public final class CoordinatedRun {
                                 Collections.min(List.of(time, own.slot().end()))))
                         .isPresent()
                 && !isPausedAsFarAsKnown()
-                && !isEarlierRunGoing();
+                && (hasHandedOver || !isHeldUpByEarlierRun());
     }
 
     /** Prepares the record of the run. Returns false if the command has already run under another setting for its slots. */
@@ -276,7 +295,7 @@ public final class CoordinatedRun {
             return Attempt.NOT_ALLOWED;
         }
         pauseCheckedAt = timeline.nanoTime();
-        if ((turn.role() == Role.STANDBY && isEarlierRunGoing())
+        if ((turn.role() == Role.STANDBY && isHeldUpByEarlierRun())
                 || !lock.map(l -> retryInWindow().get(l::acquire)).orElse(true)) {
             skip = Skip.EARLIER_RUN;
             return Attempt.EARLIER_RUN;
@@ -300,9 +319,15 @@ public final class CoordinatedRun {
         }
     }
 
-    private boolean isEarlierRunGoing() {
+    private boolean isHandedOver() {
+        return slot().filter(own -> retryInWindow().get(() -> store.isHandedOver(own)))
+                .isPresent();
+    }
+
+    /** Returns true if an earlier run is going, and the master has not handed the slot over. */
+    private boolean isHeldUpByEarlierRun() {
         Optional<RunRecord> running =
-                readJob().flatMap(job -> job.runningRuns().stream().findFirst());
+                readJob().flatMap(job -> job.runningRuns().stream().findFirst()).filter(_ -> !isHandedOver());
         running.ifPresent(run -> log.info(
                 Skip.EARLIER_RUN.message(), "job", identity.job(), "by", run.instance(), "started", run.started()));
         return running.isPresent();

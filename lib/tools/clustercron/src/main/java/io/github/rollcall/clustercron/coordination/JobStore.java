@@ -52,6 +52,14 @@ public interface JobStore {
 
     Claim claim(Slot slot, RunIdentity run);
 
+    /**
+     * Returns the record that the master has left a slot to the other nodes. It is stored and expires like a claim, but does not take the
+     * slot.
+     */
+    Claim handover(Slot slot, RunIdentity run);
+
+    boolean isHandedOver(Slot slot);
+
     /** Returns the lock of {@code --no-overlap}. */
     Lock lock(RunIdentity run);
 

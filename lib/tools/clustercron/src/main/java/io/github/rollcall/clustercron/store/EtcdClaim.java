@@ -33,13 +33,15 @@ final class EtcdClaim implements JobStore.Claim {
     private record Claimed(Value value, long createRevision) {}
 
     private final EtcdConnection etcd;
+    private final List<String> keys;
     private final Slot slot;
     private final RunIdentity run;
     private @Nullable Lease lease;
     private @Nullable Claimed claimed;
 
-    EtcdClaim(EtcdConnection etcd, Slot slot, RunIdentity run) {
+    EtcdClaim(EtcdConnection etcd, List<String> keys, Slot slot, RunIdentity run) {
         this.etcd = etcd;
+        this.keys = keys;
         this.slot = slot;
         this.run = run;
     }
@@ -52,9 +54,9 @@ final class EtcdClaim implements JobStore.Claim {
                 .orElse(List.of(byInstant));
     }
 
-    /** Returns the first key of the slot that exists. */
-    static Optional<EtcdEntry> find(EtcdConnection etcd, Slot slot) {
-        return keysOf(slot).stream().flatMap(key -> etcd.get(key).stream()).findFirst();
+    /** Returns the first of the keys that exists. */
+    static Optional<EtcdEntry> find(EtcdConnection etcd, List<String> keys) {
+        return keys.stream().flatMap(key -> etcd.get(key).stream()).findFirst();
     }
 
     /** Returns true if the value of a key has an exit code, which only a run that has started its command adds. */
@@ -69,15 +71,15 @@ final class EtcdClaim implements JobStore.Claim {
         }
         long id = lease.id();
         Value value = new Value(Long.toHexString(id), run.instance(), run.pid(), StoredJson.now(), null, null);
-        EtcdTransaction ifFree = etcd.transaction().elseGet(slot.span().key());
-        keysOf(slot).forEach(key -> ifFree.ifAbsent(key).put(key, StoredJson.write(value), id));
+        EtcdTransaction ifFree = etcd.transaction().elseGet(keys.getFirst());
+        keys.forEach(key -> ifFree.ifAbsent(key).put(key, StoredJson.write(value), id));
         EtcdTransaction.Result result = ifFree.commit();
         if (result.succeeded()) {
             claimed = new Claimed(value, result.revision());
             return Optional.empty();
         }
         EtcdEntry existing = result.found()
-                .or(() -> find(etcd, slot))
+                .or(() -> find(etcd, keys))
                 .orElseThrow(() -> new RollcallException(ExitCode.TEMPORARY, "another run has just released the slot"));
         if (existing.lease() != id) {
             return Optional.of(existing.value());
@@ -99,8 +101,7 @@ final class EtcdClaim implements JobStore.Claim {
                 start.run(), start.instance(), start.pid(), start.started(), StoredJson.now(), result.exit()));
         long id = Lease.grant(etcd, slot.span().retention()).id();
         EtcdTransaction update = etcd.transaction();
-        keysOf(slot)
-                .forEach(key -> update.ifCreatedAt(key, ours.createRevision()).put(key, end, id));
+        keys.forEach(key -> update.ifCreatedAt(key, ours.createRevision()).put(key, end, id));
         update.commit();
     }
 

@@ -47,7 +47,7 @@ public final class EtcdJobStore implements JobStore {
 
     @Override
     public Optional<String> holderOf(Slot slot) {
-        return EtcdClaim.find(etcd, slot).map(EtcdEntry::value);
+        return EtcdClaim.find(etcd, EtcdClaim.keysOf(slot)).map(EtcdEntry::value);
     }
 
     @Override
@@ -57,7 +57,21 @@ public final class EtcdJobStore implements JobStore {
 
     @Override
     public Claim claim(Slot slot, RunIdentity run) {
-        return new EtcdClaim(etcd, slot, run);
+        return new EtcdClaim(etcd, EtcdClaim.keysOf(slot), slot, run);
+    }
+
+    @Override
+    public Claim handover(Slot slot, RunIdentity run) {
+        return new EtcdClaim(etcd, List.of(handoverKey(slot)), slot, run);
+    }
+
+    @Override
+    public boolean isHandedOver(Slot slot) {
+        return etcd.get(handoverKey(slot)).isPresent();
+    }
+
+    private static String handoverKey(Slot slot) {
+        return JobKeys.of(slot.job()).handover(slot.name());
     }
 
     @Override

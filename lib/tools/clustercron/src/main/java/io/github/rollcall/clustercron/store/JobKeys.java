@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 record JobKeys(String segment) {
     static final String JOBS = "/clustercron/.jobs/";
     private static final String HISTORY = "/clustercron/.history/";
+    private static final String HANDOVERS = "/clustercron/.handovers/";
 
     static JobKeys of(String job) {
         return new JobKeys(JobNames.escape(job));
@@ -45,6 +46,11 @@ record JobKeys(String segment) {
     /** Returns the key that exists while the node of a run is alive. */
     String running(String run) {
         return prefix() + "running/" + run;
+    }
+
+    /** Returns the key that shows that the master has left a slot to the other nodes. */
+    String handover(String slot) {
+        return HANDOVERS + segment + "/" + slot;
     }
 
     String historyPrefix() {

@@ -35,10 +35,10 @@ final class S3Claim implements JobStore.Claim {
     private @Nullable String content;
     private boolean hasLost;
 
-    S3Claim(StoreObjects objects, Slot slot, RunIdentity run) {
+    S3Claim(StoreObjects objects, String key, Slot slot, RunIdentity run) {
         this.objects = objects;
         this.slot = slot;
-        this.key = objects.location().slot(slot);
+        this.key = key;
         this.run = run;
     }
 

@@ -81,7 +81,17 @@ public final class S3JobStore implements JobStore {
 
     @Override
     public Claim claim(Slot slot, RunIdentity run) {
-        return new S3Claim(objects, slot, run);
+        return new S3Claim(objects, location.slot(slot), slot, run);
+    }
+
+    @Override
+    public Claim handover(Slot slot, RunIdentity run) {
+        return new S3Claim(objects, location.handover(slot), slot, run);
+    }
+
+    @Override
+    public boolean isHandedOver(Slot slot) {
+        return objects.read(location.handover(slot)).isPresent();
     }
 
     @Override

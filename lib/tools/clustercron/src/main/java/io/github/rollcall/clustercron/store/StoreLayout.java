@@ -29,6 +29,11 @@ record StoreLayout(S3Location location) {
         return slots(slot.job()) + segment(slot.name());
     }
 
+    /** This key has the form of a claim, so that every release deletes it when it has expired. */
+    String handover(Slot slot) {
+        return slot(slot) + ".handover";
+    }
+
     /** Returns true if a key has the form of a claim, a status or a pause. */
     boolean isOfJob(String key) {
         return key.startsWith(slots())
