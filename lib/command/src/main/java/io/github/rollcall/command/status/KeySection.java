@@ -10,7 +10,6 @@ import io.github.rollcall.lbmanager.Survey;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.status.PlanReport;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.MemberClass;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Diagnosis;
@@ -39,7 +38,7 @@ record KeySection(Survey survey, List<PlanReport> plans, String path, String reg
     /** Returns the member that the keys want, for each load balancer of class {@code single} in this region. */
     Map<String, Set<Member>> singles() {
         return survey.keys().balancers().stream()
-                .filter(id -> survey.keys().members(id).memberClass() == MemberClass.SINGLE)
+                .filter(id -> survey.keys().members(id).memberClass().isExclusive())
                 .collect(Collectors.toMap(
                         this::nameOf, id -> survey.keys().members(id).members()));
     }

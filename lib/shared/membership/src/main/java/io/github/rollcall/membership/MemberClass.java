@@ -21,6 +21,14 @@ public enum MemberClass {
         return word;
     }
 
+    /** Returns true if a key of this class replaces every other member, including those without a key. */
+    public boolean isExclusive() {
+        return switch (this) {
+            case SINGLE -> true;
+            case MULTIPLE -> false;
+        };
+    }
+
     static MemberClass parse(String word) {
         return switch (word) {
             case "single" -> SINGLE;

@@ -38,7 +38,7 @@ public final class CurrentKeysCheck {
             return new Expected(
                     path.key(relativeKey),
                     Stream.of(MemberClass.values())
-                            .filter(rival -> rival == MemberClass.SINGLE
+                            .filter(rival -> rival.isExclusive()
                                     || rival != own.balancer().memberClass())
                             .map(rival -> SwitchGuard.folder(path, own, rival))
                             .toList());

@@ -73,6 +73,6 @@ public final class SwitchGuard {
     }
 
     private static boolean isSingle(MemberKey key) {
-        return key.balancer().memberClass() == MemberClass.SINGLE;
+        return key.balancer().memberClass().isExclusive();
     }
 }

@@ -14,7 +14,7 @@ public record Announcement(ConfigPath path, MemberKey member) {
     }
 
     public boolean isSingle() {
-        return member.balancer().memberClass() == MemberClass.SINGLE;
+        return member.balancer().memberClass().isExclusive();
     }
 
     /** Returns true if the key has no port. It then names the whole host, and several containers may ask for it. */

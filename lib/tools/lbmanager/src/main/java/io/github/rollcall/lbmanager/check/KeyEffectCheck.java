@@ -13,7 +13,6 @@ import io.github.rollcall.lbmanager.keys.ManagerRemedies;
 import io.github.rollcall.lbmanager.reconcile.MemberNames;
 import io.github.rollcall.lbmanager.reconcile.Observation;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.MemberClass;
 import io.github.rollcall.tool.RollcallException;
 import java.util.HashMap;
 import java.util.Map;
@@ -53,9 +52,8 @@ final class KeyEffectCheck {
         keys.apply(Map.of(path + "/" + key, Long.MAX_VALUE));
         DesiredMembers after = keys.members(id);
         // A key of class multiple does not affect the members without a key.
-        Set<Member> caused = after.memberClass() == MemberClass.SINGLE
-                ? Sets.difference(
-                        removed(after, actual), before.memberClass() == MemberClass.SINGLE ? anyway : Set.of())
+        Set<Member> caused = after.memberClass().isExclusive()
+                ? Sets.difference(removed(after, actual), before.memberClass().isExclusive() ? anyway : Set.of())
                 : Sets.intersection(removed(after, actual), actual.complete(before.members()));
 
         if (caused.isEmpty()) {
@@ -74,7 +72,7 @@ final class KeyEffectCheck {
         // Beside a key of the class single, a new key of either class replaces that member.
         return Finding.warning(
                 detail + ", because " + reason,
-                before.memberClass().word().equals(MemberClass.SINGLE.word())
+                before.memberClass().isExclusive()
                         ? ManagerRemedies.KEEP_MEMBERS
                         : "if they must stay, use the class multiple");
     }

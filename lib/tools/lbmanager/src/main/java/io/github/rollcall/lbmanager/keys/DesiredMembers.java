@@ -41,8 +41,7 @@ public record DesiredMembers(MemberClass memberClass, Set<Member> members, List<
                 .get();
         MemberClass counts = last.memberClass();
         Map<Boolean, List<Key>> byCounting = keys.stream()
-                .collect(Collectors.partitioningBy(
-                        k -> counts == MemberClass.SINGLE ? k == last : k.memberClass() == counts));
+                .collect(Collectors.partitioningBy(k -> counts.isExclusive() ? k == last : k.memberClass() == counts));
         Set<Member> members = byCounting.get(true).stream().map(Key::member).collect(Collectors.toUnmodifiableSet());
         return new DesiredMembers(counts, members, byCounting.get(false), last.revision());
     }

@@ -6,7 +6,6 @@ import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.etcd.WatchGap;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.MemberClass;
 import io.github.rollcall.tool.Log;
 import java.time.Duration;
 import java.util.Map;
@@ -75,9 +74,7 @@ public final class VanishedKeys {
     /** Returns the members of a load balancer whose keys may still return. A key of class single replaces them all. */
     public synchronized Set<Member> awaitedIn(LoadBalancerId balancer) {
         forgetIfExpired();
-        return index.members(balancer).memberClass() == MemberClass.SINGLE
-                ? Set.of()
-                : Set.copyOf(awaited.get(balancer));
+        return index.members(balancer).memberClass().isExclusive() ? Set.of() : Set.copyOf(awaited.get(balancer));
     }
 
     private void forgetIfExpired() {

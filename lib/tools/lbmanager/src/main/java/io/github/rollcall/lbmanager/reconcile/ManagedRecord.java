@@ -5,7 +5,6 @@ import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.MemberClass;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -57,7 +56,8 @@ public record ManagedRecord(
     }
 
     static boolean keepsExisting(DesiredMembers keys, ChangeRules rules) {
-        return rules.policy() == ChangeRules.Policy.KEEP_EXISTING && keys.memberClass() != MemberClass.SINGLE;
+        return rules.policy() == ChangeRules.Policy.KEEP_EXISTING
+                && !keys.memberClass().isExclusive();
     }
 
     /**

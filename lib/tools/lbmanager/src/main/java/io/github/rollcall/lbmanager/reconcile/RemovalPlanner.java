@@ -5,7 +5,6 @@ import com.google.common.collect.Sets;
 import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.MemberClass;
 import io.github.rollcall.membership.internal.Propagation;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
@@ -40,7 +39,8 @@ final class RemovalPlanner {
 
     /** Returns true if all old members wait for the one member of class {@code single}. */
     boolean switchesOver(Situation situation) {
-        return rules.switchTimeout() != null && situation.desired().memberClass() == MemberClass.SINGLE;
+        return rules.switchTimeout() != null
+                && situation.desired().memberClass().isExclusive();
     }
 
     Step next(Situation situation, ChangePlan plan) {

@@ -6,7 +6,6 @@ import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.keys.DesiredMembers;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.MemberClass;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -86,7 +85,7 @@ record Situation(
 
     /** Returns the members without a key that stay, because a cordon covers every member that could replace them. */
     Set<Member> irreplaceable(ChangeRules rules) {
-        boolean isSingle = desired.memberClass() == MemberClass.SINGLE;
+        boolean isSingle = desired.memberClass().isExclusive();
         if (!cordons().coversAll(desired) || (!isSingle && rules.switchTimeout() == null)) {
             return Set.of();
         }

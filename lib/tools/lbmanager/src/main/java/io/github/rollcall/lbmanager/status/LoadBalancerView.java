@@ -6,7 +6,6 @@ import io.github.rollcall.lbmanager.reconcile.LoadBalancerSnapshot;
 import io.github.rollcall.lbmanager.reconcile.Observation;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
-import io.github.rollcall.membership.MemberClass;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Comparator;
@@ -41,9 +40,8 @@ public final class LoadBalancerView {
         Set<Member> desired =
                 actual.map(known -> known.complete(keys.members())).orElse(keys.members());
         Set<Member> registered = actual.map(Observation.Members::members).orElse(Set.of());
-        Set<Member> existing = keys.memberClass() == MemberClass.SINGLE
-                ? Set.of()
-                : state.record().existing();
+        Set<Member> existing =
+                keys.memberClass().isExclusive() ? Set.of() : state.record().existing();
         List<Status.Member> members = Stream.of(desired, registered, covered, health.keySet())
                 .flatMap(Set::stream)
                 .distinct()

@@ -116,7 +116,7 @@ public final class V2Plan {
         }
 
         boolean isSingle() {
-            return memberClass == MemberClass.SINGLE;
+            return memberClass.isExclusive();
         }
 
         public long index() {
