@@ -70,6 +70,10 @@ class CommandLineTest {
             etcd-aws-cluster --instance-id i-1 --peer-timeout 0 | --peer-timeout is out of range: expected up to 5s
             lbmanager sing                                      | expected one of
             lbmanager --endpoints http://a:2379 pln             | expected one of run, plan
+            lbmanager pln --json                                | unknown command 'pln': expected one of run, plan
+            rollcall drain web-3 --reason x                     | unknown command 'drain': expected one of status, take-out, put-back, roll; did you mean take-out?
+            rollcall takeout web-3 --reason x                   | did you mean take-out?
+            rollcall status web --reason x                      | Unknown option: '--reason'
             lbmanager -- plan                                   | unexpected argument 'plan'
             lbmanager --dry-run plan web                        | unexpected argument 'web'
             lbmanager --dry-run status web                      | unexpected argument 'web'

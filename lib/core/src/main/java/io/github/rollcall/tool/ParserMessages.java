@@ -3,6 +3,8 @@ package io.github.rollcall.tool;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -65,9 +67,24 @@ final class ParserMessages {
             boolean isOption = command.findOption("--" + word) != null;
             return "unexpected argument " + Printable.quote(word) + (isOption ? " (did you mean --" + word + "?)" : "");
         }
-        List<String> close = error.getSuggestions();
+        List<String> close = commandWithTypedOptions().map(List::of).orElseGet(error::getSuggestions);
         return "unknown command " + Printable.quote(word) + ": expected one of " + String.join(", ", commands)
                 + (close.isEmpty() ? "" : "; did you mean " + String.join(" or ", close) + "?");
+    }
+
+    /** Returns the subcommand that accepts the options of the command line, if no other subcommand does. */
+    private Optional<String> commandWithTypedOptions() {
+        List<String> typed = args.stream()
+                .takeWhile(word -> !word.equals("--"))
+                .map(Arguments::name)
+                .filter(word -> word.startsWith("--"))
+                .toList();
+        List<String> found = command.root().subcommands().entrySet().stream()
+                .filter(entry ->
+                        entry.getValue().getCommandSpec().optionsMap().keySet().containsAll(typed))
+                .map(Map.Entry::getKey)
+                .toList();
+        return typed.isEmpty() || found.size() != 1 ? Optional.empty() : Optional.of(found.getFirst());
     }
 
     private String missing(List<ArgSpec> missing) {

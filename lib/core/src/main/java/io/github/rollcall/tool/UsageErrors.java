@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * Describes a mistake on the command line. The value of an unknown option may be a secret, and there is no way to tell
@@ -34,6 +35,15 @@ final class UsageErrors {
     /** Returns the message for an error of picocli's about these arguments. */
     static String describe(ParameterException error, String... args) {
         CommandSpec command = error.getCommandLine().getCommandSpec();
+        // The first argument cannot be the value of an option. If it is no command, the options after it are unknown
+        // too.
+        if (error instanceof UnmatchedArgumentException unmatched
+                && command.parent() == null
+                && !command.subcommands().isEmpty()
+                && !args[0].startsWith("-")
+                && unmatched.getUnmatched().stream().limit(1).anyMatch(args[0]::equals)) {
+            return new ParserMessages(command, args).describe(error);
+        }
         Arguments arguments = Arguments.ofCommand(command);
         return arguments
                 .firstUnknownOption(args)
