@@ -10,6 +10,7 @@ import io.github.rollcall.clustercron.coordination.CoordinatedRun;
 import io.github.rollcall.clustercron.coordination.CoordinatedRun.Turn;
 import io.github.rollcall.clustercron.coordination.JobPlan;
 import io.github.rollcall.clustercron.coordination.JobStore;
+import io.github.rollcall.clustercron.coordination.RunningJobs;
 import io.github.rollcall.clustercron.history.Expectation;
 import io.github.rollcall.clustercron.history.JobState;
 import io.github.rollcall.clustercron.history.Recording;
@@ -31,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -221,6 +224,27 @@ abstract class StoreContract {
         assertThat(tool(group.other(), ONCE + " --grace 1s", "true").run().exit())
                 .isZero();
         assertThat(job(ONCE, "true").exit()).isEqualTo(1);
+    }
+
+    @Test
+    void aPauseNamesTheRunsThatAreStillGoing() {
+        Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        List<JobStore.Recorder> runs = Stream.of("i-1", "i-2")
+                .map(node -> store().recorder(RunIdentity.create("report", node), start, Optional.empty(), PLAIN))
+                .toList();
+        runs.forEach(JobStore.Recorder::confirmAlive);
+
+        Run during = control("pause", "report");
+        RunningJobs running = RunningJobs.read(store());
+        runs.forEach(run -> run.recordEnd(SUCCESS));
+        Run after = control("pause", "report");
+
+        assertThat(during.exit()).isZero();
+        assertThat(during.out()).isEqualTo("paused report\n");
+        assertThat(during.err())
+                .contains("'report' is running on i-1 since " + start, "'report' is running on i-2 since " + start);
+        assertThat(running.on("i-2")).map(RunningJobs.Run::job).containsExactly("report");
+        assertThat(after.err()).isEmpty();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.github.rollcall.clustercron;
 
 import io.github.rollcall.clustercron.coordination.JobStore;
+import io.github.rollcall.clustercron.coordination.RunningJobs;
 import io.github.rollcall.clustercron.history.Job;
 import io.github.rollcall.clustercron.history.JobMetrics;
 import io.github.rollcall.clustercron.history.JobNames;
@@ -131,7 +132,7 @@ public final class JobCommands {
     }
 
     /**
-     * Stops all nodes from starting a job that the store knows. A run that is going continues.
+     * Stops all nodes from starting a job that the store knows. A run that is going continues, and is named in a warning.
      *
      * @param reason is shown by {@link #jobs}
      * @param environment names the person behind sudo
@@ -158,7 +159,18 @@ public final class JobCommands {
         String note = StoredJson.write(new Pause(StoredJson.now(), user, reason));
         run(() -> store.pause(name, note));
         out.println("paused " + Printable.escape(name));
+        warnAboutRuns(name);
         return ExitCode.OK;
+    }
+
+    /** The pause is stored already, so a failed read does not fail the command. */
+    private void warnAboutRuns(String name) {
+        try {
+            RunningJobs.of(get(() -> store.job(name)))
+                    .forEach(run -> log.warn(run.describe() + "; the pause does not stop that run"));
+        } catch (RollcallException e) {
+            log.warn("cannot tell whether " + Printable.quote(name) + " is still running: " + e.getMessage());
+        }
     }
 
     /** Lets the nodes start a paused job again. Runs that were skipped are not made up. */
