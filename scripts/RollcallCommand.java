@@ -26,7 +26,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalanci
         header = "Shows and changes a fleet from your own computer.",
         customSynopsis = "rollcall [COMMAND] [OPTIONS]",
         description = {
-            "%nA HOST is an instance ID, a private address or a Name tag. A FLEET is elb/NAME, tg/NAME[:PORT], a target group's ARN or asg/NAME. A bare NAME works if only one load"
+            "%nA HOST is an instance ID or ARN, a private address or DNS name, or a Name tag. A FLEET is elb/NAME, tg/NAME[:PORT], a target group's ARN or asg/NAME. A bare NAME works if only one load"
                     + " balancer or target group has it.",
             "The default command is status. 'rollcall COMMAND --help' shows the options of a command."
         },
@@ -76,14 +76,16 @@ class RollcallCommand extends Tool {
                 "64, 65:invalid option; a key or a job's status is malformed",
                 "69, 75:AWS or etcd is unreachable; throttled",
                 "70:internal error",
-                "77, 78:access denied; an unknown FLEET, or invalid configuration"
+                "77, 78:access denied; an unknown FLEET or HOST, or invalid configuration"
             },
             footer = "  rollcall status --profile production --store s3://my-bucket/cron")
     static class Status extends Tool {
         @Parameters(
-                paramLabel = "FLEET",
-                description = "Show only these fleets: NAME, elb/NAME, tg/NAME[:PORT] or asg/NAME (default: all).")
-        private List<String> fleets = List.of();
+                paramLabel = "FLEET|HOST",
+                description =
+                        "Show only these fleets and hosts (default: all). A FLEET is NAME, elb/NAME, tg/NAME[:PORT] or asg/NAME."
+                                + " A HOST is an instance ID or ARN, a private address or DNS name, or a Name tag.")
+        private List<String> selection = List.of();
 
         @Option(names = "--all", description = "Also list every member and job.")
         private boolean all;
@@ -100,7 +102,7 @@ class RollcallCommand extends Tool {
         @Override
         public Integer call() {
             Format text = all ? Format.ALL_MEMBERS : Format.SUMMARY;
-            return new FleetStatus(subjects, aws.clients()).print(fleets, json ? Format.JSON : text, System.out);
+            return new FleetStatus(subjects, aws.clients()).print(selection, json ? Format.JSON : text, System.out);
         }
     }
 

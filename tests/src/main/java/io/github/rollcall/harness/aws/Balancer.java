@@ -50,6 +50,7 @@ public final class Balancer {
     private Duration healthyAfter = Duration.ofSeconds(10);
     private Duration deregistrationDelay = Duration.ofMinutes(5);
     private boolean hasListener = true;
+    private String loadBalancer = "app/web";
     private boolean ignoresDraining;
     private int quota = 1_000;
 
@@ -89,6 +90,15 @@ public final class Balancer {
     /** Ignores the registration of a draining instance too. AWS appears to accept it, but does not document that. */
     public Balancer ignoringDrainingInstances() {
         return change(() -> ignoresDraining = true);
+    }
+
+    /** Sets the load balancer that uses a target group. The default is {@code app/web}. */
+    public Balancer behind(String typeAndName) {
+        return change(() -> loadBalancer = typeAndName);
+    }
+
+    String loadBalancerArn() {
+        return aws.balancingArn("loadbalancer/" + loadBalancer);
     }
 
     /** Makes every member {@code unused}, as in a target group that no listener uses. */

@@ -73,6 +73,11 @@ final class Ec2Api extends Api {
         Collection<String> values = switch (filter.name()) {
             case "instance-id" -> List.of(instance.id);
             case "instance-state-name" -> List.of(instance.state);
+            case "private-dns-name" ->
+                instance.addresses.stream()
+                        .limit(1)
+                        .map(ip -> "ip-" + ip.replace('.', '-') + ".ec2.internal")
+                        .toList();
             case "vpc-id" -> List.of(instance.vpc);
             case "tag-key" -> tags.keySet();
             case "network-interface.addresses.private-ip-address", "network-interface.ipv6-addresses.ipv6-address" ->
@@ -93,6 +98,7 @@ final class Ec2Api extends Api {
                 .instanceId(instance.id)
                 .state(state -> state.name(instance.state))
                 .vpcId(instance.vpc)
+                .placement(placement -> placement.availabilityZone(StrictAws.ZONE))
                 .networkInterfaces(card -> card.privateIpAddresses(instance.addresses.stream()
                                 .map(ip -> InstancePrivateIpAddress.builder()
                                         .privateIpAddress(ip)

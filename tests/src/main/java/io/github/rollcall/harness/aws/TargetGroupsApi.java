@@ -69,7 +69,7 @@ final class TargetGroupsApi extends Api implements ElasticLoadBalancingV2Client 
                 .port(group.port)
                 .vpcId(StrictAws.VPC)
                 .targetType(group.ofAddresses ? TargetTypeEnum.IP : TargetTypeEnum.INSTANCE)
-                .loadBalancerArns(group.hasListener() ? List.of(aws.balancingArn("loadbalancer/app/web")) : List.of())
+                .loadBalancerArns(group.hasListener() ? List.of(group.loadBalancerArn()) : List.of())
                 .build();
     }
 

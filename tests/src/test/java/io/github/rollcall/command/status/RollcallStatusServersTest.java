@@ -37,7 +37,7 @@ class RollcallStatusServersTest {
                 EtcdServer etcd = EtcdServer.start()) {
             aws.targetGroup("web").with("i-00000001", "i-00000009");
             aws.targetGroup("primary").with("i-00000002");
-            aws.group("db").instance("i-00000002");
+            aws.group("db").attach(aws.targetGroup("primary")).instance("i-00000002");
             aws.group("db").instance("i-00000003");
             etcd.put(KEYS + "web/multiple/i-00000001", "");
             etcd.put(KEYS + "primary/single/i-00000002", "");
@@ -156,7 +156,8 @@ class RollcallStatusServersTest {
             Run after = status.run();
 
             assertThat(before.out())
-                    .containsPattern("job report +" + id + " +failed: the last run started \\w+ ago and exited with 1")
+                    .containsPattern("job report +" + id
+                            + " \\([0-9.]+\\) +failed: the last run started \\w+ ago and exited with 1")
                     .contains("there is no backup")
                     .doesNotContain("not read");
             assertThat(before.exit()).isEqualTo(2);

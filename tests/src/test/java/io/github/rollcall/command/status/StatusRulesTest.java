@@ -38,6 +38,8 @@ import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 class StatusRulesTest {
     private static final Instant NOW = Instant.parse("2027-01-09T08:00:00Z");
     private static final Placement IN_WEB = Placement.inGroup("web", "i-2", 80);
+    private static final AbsentHosts.Keys SINGLE =
+            new AbsentHosts.Keys(Set.of("tg/web"), Map.of("tg/web", Set.of(new Member("10.0.0.1", null))));
 
     private final List<Balancer> balancers = new ArrayList<>();
     private final List<Group> groups = new ArrayList<>();
@@ -62,7 +64,7 @@ class StatusRulesTest {
     }
 
     private void balancer(String name, MemberHealth... members) {
-        balancers.add(new Balancer(name, Optional.of("vpc-1"), true, List.of(members)));
+        balancers.add(new Balancer(name, Optional.of("vpc-1"), Optional.of(80), true, List.of(members)));
     }
 
     private Group group(String name, Set<String> attached, String... ids) {
@@ -99,7 +101,7 @@ class StatusRulesTest {
     }
 
     private StatusSection absent() {
-        return AbsentHosts.of(region(), FleetSelection.ALL, Map.of());
+        return AbsentHosts.of(region(), FleetSelection.ALL, AbsentHosts.Keys.NONE);
     }
 
     private StatusSection cordons() {
@@ -120,7 +122,8 @@ class StatusRulesTest {
     void aMemberIsAProblemUnlessItServesOrIsOnItsWay(
             State state, String reason, boolean isAttached, int problems, int notes) {
         MemberHealth member = new MemberHealth(new Member("i-2", 80), state, "word", reason);
-        balancers.add(new Balancer("tg/web", Optional.empty(), isAttached, List.of(healthy("i-1"), member)));
+        balancers.add(
+                new Balancer("tg/web", Optional.empty(), Optional.of(80), isAttached, List.of(healthy("i-1"), member)));
 
         StatusSection section = BalancerSection.of(region(), FleetSelection.ALL);
 
@@ -131,7 +134,7 @@ class StatusRulesTest {
     @Test
     void onlyALoadBalancerInUseNeedsAMemberInService() {
         balancer("tg/starting", member("i-1", 80, State.INITIAL));
-        balancers.add(new Balancer("tg/spare", Optional.empty(), false, List.of()));
+        balancers.add(new Balancer("tg/spare", Optional.empty(), Optional.of(80), false, List.of()));
 
         assertThat(lines(BalancerSection.of(region(), FleetSelection.ALL).problems))
                 .containsExactly("tg/starting - no member is in service");
@@ -151,12 +154,74 @@ class StatusRulesTest {
         assertThat(absent().summary()).isEqualTo("2 hosts in 1 Auto Scaling group with a load balancer");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # in use | attached | keys  | the other host | port | problem
+            true     | true     | true  | 10.0.0.1       | 81   | true
+            false    | true     | false | i-1            | 80   | false
+            true     | false    | false | i-1            | 80   | true
+            false    | false    | false | i-1            | 80   | false
+            true     | false    | true  | i-1            | 80   | false
+            true     | false    | false | i-1            | 81   | false
+            true     | false    | false | 10.0.0.1       | 80   | false
+            """)
+    void anAbsentHostIsAProblemOnlyIfTheLoadBalancerNeedsEveryHost(
+            boolean isInUse, boolean isAttached, boolean hasKeys, String other, int port, boolean isProblem) {
+        balancers.add(new Balancer(
+                "tg/web",
+                Optional.of("vpc-1"),
+                Optional.of(80),
+                isInUse,
+                List.of(member(other, port, State.IN_SERVICE))));
+        instance("i-1", "10.0.0.1", "vpc-1");
+        group("asg/web", isAttached ? Set.of("tg/web") : Set.of(), "i-1", "i-2", "i-3");
+
+        StatusSection section = AbsentHosts.of(
+                region(), FleetSelection.ALL, new AbsentHosts.Keys(hasKeys ? Set.of("tg/web") : Set.of(), Map.of()));
+
+        assertThat(section.problems).hasSize(isProblem ? 2 : 0);
+        assertThat(lines(section.notes))
+                .isEqualTo(isProblem ? List.of() : List.of("tg/web - has 1 of the 3 hosts of asg/web"));
+        assertThat(section.rows)
+                .hasSize(2)
+                .allMatch(row -> row.getAsJsonObject().get("expected").getAsBoolean() == isProblem);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.1.16, i-1", "10.0.1.31, i-1", "10.0.1.32, 10.0.1.32", "2001:db8:0:1:2::9, i-1"})
+    void anAddressOfADelegatedPrefixStandsForItsInstance(String address, String host) {
+        Optional<String> vpc = Optional.of("vpc-1");
+        List<Ec2Instance.Address> prefixes = List.of(
+                new Ec2Instance.Address("10.0.1.16/28", vpc), new Ec2Instance.Address("2001:db8:0:1:2::/80", vpc));
+        instances.add(new Ec2Instance(
+                "i-1", Ec2Instance.State.RUNNING, vpc, Optional.empty(), List.of(), prefixes, Map.of()));
+        balancer("tg/pods", healthy(address));
+
+        assertThat(region().rowsIn("tg/pods")).map(RegionView.Row::host).containsExactly(host);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LASTING, 5, 0", "TEMPORARY, 5, 0", "LASTING, , 2", "TEMPORARY, 100, 3"})
+    void aCordonedMemberMayBeRegisteredOrUnhealthyOnlyWhileItsRunIsAlive(
+            Cordon.Kind kind, Integer secondsSinceRenewal, int problems) {
+        balancer("tg/web", healthy("i-1"), member("i-2", 80, State.OUT_OF_SERVICE));
+        Cordon lasting = Cordons.ofMembers(IN_WEB);
+        Optional<Instant> renewed = Optional.ofNullable(secondsSinceRenewal).map(NOW::minusSeconds);
+        cordon(new Cordon("a", kind, lasting.state(), lasting.scope(), lasting.origin(), renewed, lasting.members()));
+
+        assertThat(cordons().problems.size()
+                        + BalancerSection.of(region(), FleetSelection.ALL)
+                                .problems
+                                .size())
+                .isEqualTo(problems);
+    }
+
     @Test
     void anAddressStandsForAnInstanceOnlyInItsVpc() {
         balancer("tg/web", healthy("10.0.0.1"), healthy("10.0.0.2"));
         instance("i-1", "10.0.0.1", "vpc-1");
         instance("i-2", "10.0.0.2", "vpc-2");
-        group("asg/web", Set.of(), "i-1", "i-2");
+        group("asg/web", Set.of("tg/web"), "i-1", "i-2");
 
         assertThat(lines(absent().problems)).containsExactly("tg/web i-2 not registered: it is in service in asg/web");
     }
@@ -181,8 +246,7 @@ class StatusRulesTest {
         instance("i-1", "10.0.0.1", "vpc-1");
         group("asg/web", Set.of("tg/web"), "i-1", "i-2");
 
-        StatusSection section =
-                AbsentHosts.of(region(), FleetSelection.ALL, Map.of("tg/web", Set.of(new Member("10.0.0.1", null))));
+        StatusSection section = AbsentHosts.of(region(), FleetSelection.ALL, SINGLE);
 
         assertThat(section.problems).map(Remark::host).containsExactly(Optional.of("i-1"));
         assertThat(section.notes).map(Remark::host).containsExactly(Optional.of("i-2"));
@@ -272,18 +336,18 @@ class StatusRulesTest {
         Group web = group("asg/web", Set.of(), "i-1", "i-3");
         group("asg/other", Set.of("tg/other"), "i-2", "i-8");
         cordon(Cordons.ofInstance());
-        FleetSelection ofGroup = new FleetSelection(Set.of(), List.of(web));
-        FleetSelection ofBalancer = new FleetSelection(Set.of("tg/other"), List.of());
+        FleetSelection ofGroup = new FleetSelection(Set.of(), List.of(web), List.of());
+        FleetSelection ofBalancer = new FleetSelection(Set.of("tg/other"), List.of(), List.of());
 
         assertThat(BalancerSection.of(region(), ofGroup).problems).isEmpty();
-        assertThat(AbsentHosts.of(region(), ofGroup, Map.of()).problems)
+        assertThat(AbsentHosts.of(region(), ofGroup, AbsentHosts.Keys.NONE).problems)
                 .map(Remark::host)
                 .containsExactly(Optional.of("i-3"));
         assertThat(CordonSection.of(region(), ofGroup).notes).isEmpty();
         assertThat(BalancerSection.of(region(), ofBalancer).problems)
                 .map(Remark::name)
                 .containsExactly("tg/other");
-        assertThat(AbsentHosts.of(region(), ofBalancer, Map.of()).problems)
+        assertThat(AbsentHosts.of(region(), ofBalancer, AbsentHosts.Keys.NONE).problems)
                 .map(Remark::host)
                 .containsExactly(Optional.of("i-8"));
         assertThat(CordonSection.of(region(), ofBalancer).notes).hasSize(1);
@@ -317,7 +381,8 @@ class StatusRulesTest {
     void anAlarmAndAnEmptyStoreAreProblems() {
         assertThat(lines(EtcdSection.of(List.of(), Set.of("NOSPACE")).problems))
                 .containsExactly("etcd - the alarm NOSPACE is active");
-        assertThat(JobSection.of("etcd", new JobStore.Listing<>(List.of(), List.of()), NOW)
+        assertThat(new JobSection("etcd", new JobStore.Listing<>(List.of(), List.of()), NOW)
+                        .section(FleetSelection.ALL)
                         .state())
                 .isEqualTo(StatusSection.State.PROBLEM);
     }
@@ -332,6 +397,7 @@ class StatusRulesTest {
         StatusOutput output = new StatusOutput(
                 Optional.empty(),
                 NOW,
+                new HostSection(List.of()),
                 List.of(BalancerSection.of(region(), FleetSelection.ALL)),
                 new RegionInstances(List.of()));
 
@@ -349,12 +415,13 @@ class StatusRulesTest {
         cordon(Cordons.ofMembers(IN_WEB));
 
         assertThat(absent().rows.toString()).isEqualTo("""
-                [{"loadBalancer":"tg/web","group":"asg/web","host":"i-3","hostName":null,\
+                [{"loadBalancer":"tg/web","group":"asg/web","host":"i-3","hostName":null,"hostAddress":null,"hostZone":null,\
                 "lifecycleState":"InService","expected":true}]""");
         assertThat(cordons().rows.toString()).isEqualTo("""
-                [{"host":"i-2","hostName":null,"owner":"operator","since":"2026-01-01T00:00:00Z","reason":"bad disk",\
+                [{"host":"i-2","hostName":null,"hostAddress":"10.0.0.2","hostZone":"us-east-1a",\
+                "owner":"operator","since":"2026-01-01T00:00:00Z","reason":"bad disk",\
                 "wholeInstance":false,"kind":"lasting","state":"in force","run":"finished",\
-                "members":[{"loadBalancer":"tg/web","member":"i-2:80"}]}]""");
+                "members":[{"loadBalancer":"tg/web","member":"i-2:80"}],"missedRoll":null}]""");
     }
 
     @Test
@@ -378,7 +445,7 @@ class StatusRulesTest {
                 new Part<>(new RegionInstances(instances), List.of()),
                 NOW);
 
-        StatusSection section = AbsentHosts.of(region, FleetSelection.ALL, Map.of());
+        StatusSection section = AbsentHosts.of(region, FleetSelection.ALL, AbsentHosts.Keys.NONE);
 
         assertThat(section.state()).isEqualTo(StatusSection.State.NOT_READ);
         assertThat(section.error()).contains("denied");
@@ -389,8 +456,9 @@ class StatusRulesTest {
         Group other = group("asg/other", Set.of(), "i-1");
         Group own = group("asg/web", Set.of(), "i-2");
 
-        FleetSelection selection =
-                FleetSelection.of(List.of("asg/self"), "us-east-1", List.of(), () -> groups, () -> "i-2");
+        FleetSelection selection = new SelectionLookup(
+                        "us-east-1", List.of(), () -> groups, () -> null, () -> null, () -> "i-2")
+                .select(List.of("asg/self"));
 
         assertThat(selection.includes(own)).isTrue();
         assertThat(selection.includes(other)).isFalse();
@@ -403,8 +471,7 @@ class StatusRulesTest {
         instance("i-2", "10.0.0.1", "vpc-1");
         group("asg/web", Set.of("tg/web"), "i-1", "i-2");
 
-        StatusSection section =
-                AbsentHosts.of(region(), FleetSelection.ALL, Map.of("tg/web", Set.of(new Member("10.0.0.1", null))));
+        StatusSection section = AbsentHosts.of(region(), FleetSelection.ALL, SINGLE);
 
         assertThat(section.problems).map(Remark::host).containsExactly(Optional.of("i-2"));
         assertThat(lines(section.notes))

@@ -25,7 +25,7 @@ final class BalancerSection {
         Predicate<String> isSelected = selection.balancersIn(region);
         List<Row> all = new ArrayList<>();
         for (Balancer balancer : region.balancers.value()) {
-            if (isSelected.test(balancer.name())) {
+            if (isSelected.test(balancer.name()) || selection.hasNamedHost(region, balancer.name())) {
                 List<Row> rows = region.rowsIn(balancer.name()).stream()
                         .filter(selection::includes)
                         .toList();
@@ -49,7 +49,7 @@ final class BalancerSection {
         for (Row row : rows) {
             Remark remark = new Remark(row.label(), Optional.of(row.host()), describe(row.health()));
             section.members.add(remark);
-            if (isProblem(row)) {
+            if (isProblem(row) && !region.isInTurn(row.host(), balancer.name())) {
                 section.problems.add(remark);
             } else if (!row.isServing() && balancer.isAttached()) {
                 section.notes.add(remark);

@@ -32,7 +32,9 @@ final class CordonSection {
             return section;
         }
         Set<String> expected = region.groups.value().stream()
-                .filter(group -> region.balancersOf(group).stream().anyMatch(selection::names))
+                .filter(group -> region.balancersOf(group).stream()
+                        .map(RegionView.Balancer::name)
+                        .anyMatch(selection::names))
                 .flatMap(group -> group.instances().stream())
                 .map(instance -> instance.member().id())
                 .collect(Collectors.toSet());
@@ -54,6 +56,11 @@ final class CordonSection {
         }
         section.summarize(section.rows.isEmpty() ? "none" : count(section.rows.size(), "cordon"));
         return section;
+    }
+
+    /** Returns true for the cordon that only shows that a roll is running between two turns. It says nothing about its host. */
+    static boolean isMark(Cordon cordon) {
+        return cordon.state() == Cordon.State.RETURNING && cordon.members().isEmpty();
     }
 
     /** Returns the load balancers that a cordon names. */
@@ -92,11 +99,14 @@ final class CordonSection {
             section.notes.add(
                     new Remark(name, id, (run == Cordon.Run.RUNNING ? "its script is running; " : "") + cordoned));
         }
+        cordon.missed().ifPresent(missed -> section.notes.add(new Remark(name, id, missed.describe())));
+        // A run deregisters its members only when every tool can see the cordon, and it fails if they stay registered.
+        List<Remark> registered = run == Cordon.Run.RUNNING ? section.notes : section.problems;
         region.rowsOf(host.id()).stream()
                 .filter(row -> row.health().mayBeRegistered())
                 .filter(row ->
                         host.covering(row.placement()).filter(cordon::equals).isPresent())
-                .forEach(row -> section.problems.add(new Remark(row.label(), id, "registered, although " + cordoned)));
+                .forEach(row -> registered.add(new Remark(row.label(), id, "registered, although " + cordoned)));
         section.rows.add(json(region, host, cordon));
     }
 
@@ -136,6 +146,15 @@ final class CordonSection {
             members.add(member);
         }
         row.add("members", members);
+        row.add("missedRoll", cordon.missed().map(CordonSection::json).orElse(null));
+        return row;
+    }
+
+    private static JsonObject json(Cordon.MissedRoll missed) {
+        JsonObject row = new JsonObject();
+        row.addProperty("owner", missed.owner());
+        row.addProperty("fleet", missed.fleet());
+        row.addProperty("time", missed.time().toString());
         return row;
     }
 

@@ -2,22 +2,21 @@ package io.github.rollcall.command.status;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.check.internal.Terminal;
-import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.io.PrintStream;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Reads all subjects concurrently, and prints the status. A subject that cannot be read does not affect the others. */
@@ -46,17 +45,17 @@ public final class FleetStatus {
     /**
      * Prints the status once.
      *
-     * @param fleets limits the subjects that concern load balancers to these fleets
+     * @param arguments the fleets and hosts to show, or none for the whole region
      * @return 0, 2 for a problem, or the exit code of a subject that could not be read
-     * @throws RollcallException if a named fleet cannot be found
+     * @throws RollcallException if a named fleet or host cannot be found
      */
-    public int print(List<String> fleets, Format format, PrintStream out) {
+    public int print(List<String> arguments, Format format, PrintStream out) {
         try {
             CompletableFuture<Boolean> hasColor = start(() -> format != Format.JSON
                     && Terminal.ofStdout(options.variables())
                             .filter(Terminal::hasColor)
                             .isPresent());
-            StatusOutput status = read(fleets);
+            StatusOutput status = read(arguments);
             out.print(format == Format.JSON ? status.json() : status.text(format, join(hasColor)));
             return StatusSection.exitCode(status.sections());
         } finally {
@@ -64,7 +63,7 @@ public final class FleetStatus {
         }
     }
 
-    private StatusOutput read(List<String> fleets) {
+    private StatusOutput read(List<String> arguments) {
         RegionReader reader = new RegionReader(aws, threads);
         EtcdContacts endpoints = new EtcdContacts(options.etcd(), threads);
         boolean hasEtcd = options.hasEtcd();
@@ -77,9 +76,9 @@ public final class FleetStatus {
             return KeySection.read(options, aws, endpoints);
         });
 
-        RegionReader.Result result = reader.read(fleets, options::self);
-        RegionView view = result.view();
+        RegionReader.Result result = reader.read(arguments, options::self);
         FleetSelection selection = result.selection();
+        RegionView view = withNewCordons(reader, result.view(), selection, keys);
         StatusSection balancers = BalancerSection.of(view, selection);
         Optional<String> region = region();
         if (view.balancers.value().isEmpty() && view.balancers.failures().isEmpty()) {
@@ -88,20 +87,51 @@ public final class FleetStatus {
             balancers.summarize(
                     balancers.summary() + region.map(name -> ", in " + name).orElse(""));
         }
-        Map<String, Set<Member>> singles = new HashMap<>();
-        StatusSection differences = await(StatusSubject.KEYS, "ETCDCTL_ENDPOINTS", keys, found -> {
-            singles.putAll(found.singles());
-            return found.section(view, selection);
-        });
-        List<StatusSection> sections = List.of(
+        List<StatusSection> sections = new ArrayList<>(List.of(
                 balancers,
-                AbsentHosts.of(view, selection, singles),
+                absentHosts(view, selection, keys),
                 CordonSection.of(view, selection),
-                await(StatusSubject.JOBS, "CLUSTERCRON_STORE", jobs, Function.identity()),
-                await(StatusSubject.ETCD, "ETCDCTL_ENDPOINTS", etcd, Function.identity()),
-                differences,
-                await(StatusSubject.BACKUPS, "ROLLCALL_BACKUP_URL", backups, Function.identity()));
-        return new StatusOutput(region, view.now, sections, view.instances.value());
+                await(StatusSubject.JOBS, "CLUSTERCRON_STORE", jobs, found -> found.section(selection)),
+                differences(view, selection, keys)));
+        if (!selection.isOnlyHosts()) {
+            sections.add(await(StatusSubject.ETCD, "ETCDCTL_ENDPOINTS", etcd, Function.identity()));
+            sections.add(await(StatusSubject.BACKUPS, "ROLLCALL_BACKUP_URL", backups, Function.identity()));
+        }
+        sections.sort(Comparator.comparing(section -> section.subject));
+        return new StatusOutput(region, view.now, HostSection.of(view, selection), sections, view.instances.value());
+    }
+
+    /** Reads the cordons again of the instances that have a problem which a turn would explain. */
+    private static RegionView withNewCordons(
+            RegionReader reader,
+            RegionView view,
+            FleetSelection selection,
+            Optional<CompletableFuture<KeySection>> keys) {
+        List<String> hosts = Stream.of(
+                        BalancerSection.of(view, selection),
+                        absentHosts(view, selection, keys),
+                        differences(view, selection, keys))
+                .flatMap(section -> section.problems.stream())
+                .flatMap(problem -> problem.host().stream())
+                .filter(host -> view.instances.value().instance(host).isPresent())
+                .distinct()
+                .toList();
+        return hosts.isEmpty() ? view : reader.withNewCordons(view, hosts);
+    }
+
+    /** The subject of lbmanager's keys reports why they could not be read. */
+    private static StatusSection absentHosts(
+            RegionView view, FleetSelection selection, Optional<CompletableFuture<KeySection>> keys) {
+        AbsentHosts.Keys readable = keys.map(task -> task.thenApply(found -> found.keys())
+                        .exceptionally(_ -> AbsentHosts.Keys.NONE)
+                        .join())
+                .orElse(AbsentHosts.Keys.NONE);
+        return AbsentHosts.of(view, selection, readable);
+    }
+
+    private static StatusSection differences(
+            RegionView view, FleetSelection selection, Optional<CompletableFuture<KeySection>> keys) {
+        return await(StatusSubject.KEYS, "ETCDCTL_ENDPOINTS", keys, found -> found.section(view, selection));
     }
 
     /** The subject of load balancers reports why there is no region. */

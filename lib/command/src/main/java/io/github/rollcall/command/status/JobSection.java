@@ -4,6 +4,7 @@ import static io.github.rollcall.command.status.StatusSection.count;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.clustercron.coordination.JobStore;
+import io.github.rollcall.clustercron.coordination.RunningJobs;
 import io.github.rollcall.clustercron.history.Job;
 import io.github.rollcall.clustercron.history.JobReport;
 import io.github.rollcall.clustercron.history.RunRecord;
@@ -13,15 +14,15 @@ import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.tool.internal.Age;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** Reports the jobs in a store by the rules of {@code clustercron jobs}. */
 @NullMarked
-final class JobSection {
-    private JobSection() {}
-
-    static StatusSection read(StatusOptions options, AwsClients aws, EtcdContacts endpoints) {
+record JobSection(String store, JobStore.Listing<Job> jobs, Instant now) {
+    static JobSection read(StatusOptions options, AwsClients aws, EtcdContacts endpoints) {
         StoreChoice choice = options.store();
         if (choice instanceof StoreChoice.S3) {
             return read(choice.open(endpoints::connect, () -> aws, Timeline.system()));
@@ -31,33 +32,52 @@ final class JobSection {
         }
     }
 
-    private static StatusSection read(JobStore store) {
+    private static JobSection read(JobStore store) {
         JobStore.Listing<Job> jobs = store.jobs();
-        return of(store.name(), jobs, Timeline.system().instant());
+        return new JobSection(store.name(), jobs, Timeline.system().instant());
     }
 
-    static StatusSection of(String store, JobStore.Listing<Job> jobs, Instant now) {
+    StatusSection section(FleetSelection selection) {
         StatusSection section = new StatusSection(StatusSubject.JOBS);
         section.fail(jobs.malformed());
         if (jobs.found().isEmpty() && jobs.malformed().isEmpty()) {
             section.problems.add(
                     new Remark(store, Optional.empty(), "no job is recorded; check that the jobs use this store"));
         }
+        List<Job> shown = new ArrayList<>();
         for (Job job : jobs.found()) {
-            Remark remark = new Remark("job " + job.name(), job.latest().map(RunRecord::instance), describe(job, now));
-            section.members.add(remark);
-            if (job.state(now).needsAttention()) {
-                section.problems.add(remark);
-            } else if (job.isPaused()) {
-                section.notes.add(remark);
+            Optional<String> host = job.latest().map(RunRecord::instance);
+            List<RunningJobs.Run> running = RunningJobs.of(job).stream()
+                    .filter(run -> selection.namesHost(run.instance()))
+                    .toList();
+            running.forEach(run -> section.notes.add(new Remark(
+                    "job " + job.name(),
+                    Optional.of(run.instance()),
+                    "running for " + Age.of(run.started(), now).text())));
+            boolean isSelected = !selection.isOnlyHosts()
+                    || host.filter(selection::namesHost).isPresent();
+            if (isSelected) {
+                add(section, job, new Remark("job " + job.name(), host, describe(job)));
+            }
+            if (isSelected || !running.isEmpty()) {
+                shown.add(job);
             }
         }
-        section.rows.addAll(JobReport.rows(jobs.found(), now));
-        section.summarize(count(jobs.found().size(), "job") + " in " + store);
+        section.rows.addAll(JobReport.rows(shown, now));
+        section.summarize(count(shown.size(), "job") + " in " + store);
         return section;
     }
 
-    private static String describe(Job job, Instant now) {
+    private void add(StatusSection section, Job job, Remark remark) {
+        section.members.add(remark);
+        if (job.state(now).needsAttention()) {
+            section.problems.add(remark);
+        } else if (job.isPaused()) {
+            section.notes.add(remark);
+        }
+    }
+
+    private String describe(Job job) {
         String lastRun = job.latest()
                 .map(run ->
                         ": the last run started " + Age.of(run.started(), now).text() + " ago"

@@ -13,9 +13,9 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Diagnosis;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -26,6 +26,8 @@ import org.jspecify.annotations.NullMarked;
 /** Compares lbmanager's keys with the load balancers by the rules of {@code lbmanager plan}. */
 @NullMarked
 record KeySection(Survey survey, List<PlanReport> plans, String path, String region) {
+    private record Difference(Member member, String host, String text) {}
+
     static KeySection read(StatusOptions options, AwsClients aws, EtcdContacts endpoints) {
         ManagerOptions.Changes changes = options.changes();
         String path = options.configPath();
@@ -35,12 +37,14 @@ record KeySection(Survey survey, List<PlanReport> plans, String path, String reg
         }
     }
 
-    /** Returns the member that the keys want, for each load balancer of class {@code single} in this region. */
-    Map<String, Set<Member>> singles() {
-        return survey.keys().balancers().stream()
-                .filter(id -> survey.keys().members(id).memberClass().isExclusive())
-                .collect(Collectors.toMap(
-                        this::nameOf, id -> survey.keys().members(id).members()));
+    AbsentHosts.Keys keys() {
+        Set<LoadBalancerId> balancers = survey.keys().balancers();
+        return new AbsentHosts.Keys(
+                balancers.stream().map(this::nameOf).collect(Collectors.toSet()),
+                balancers.stream()
+                        .filter(id -> survey.keys().members(id).memberClass().isExclusive())
+                        .collect(Collectors.toMap(
+                                this::nameOf, id -> survey.keys().members(id).members())));
     }
 
     /** Returns the name that the other subjects use. Names of other regions and of Route 53 keep the form of their keys. */
@@ -60,7 +64,11 @@ record KeySection(Survey survey, List<PlanReport> plans, String path, String reg
         Predicate<String> isSelected = selection.balancersIn(view);
         for (PlanReport plan : plans) {
             String name = nameOf(plan.id());
-            if (!isSelected.test(name)) {
+            boolean isWhole = isSelected.test(name);
+            List<Difference> differences = differences(plan, view).stream()
+                    .filter(difference -> isWhole || selection.namesHost(difference.host()))
+                    .toList();
+            if (!isWhole && differences.isEmpty() && !selection.hasNamedHost(view, name)) {
                 continue;
             }
             section.rows.add(plan.object());
@@ -70,18 +78,14 @@ record KeySection(Survey survey, List<PlanReport> plans, String path, String reg
                 continue;
             }
             plan.problem().ifPresent(text -> section.problems.add(new Remark(name, Optional.empty(), text)));
-            BiConsumer<Set<Member>, String> report = (members, text) -> members.stream()
-                    .sorted(Comparator.comparing(Member::toString))
-                    .forEach(member -> section.problems.add(new Remark(
-                            name + (member.port() == null ? "" : ":" + member.port()),
-                            Optional.of(view.instances.value().hostOf(member.id(), view.vpcOf(name))),
-                            text)));
-            plan.changes().ifPresent(changes -> {
-                report.accept(changes.register(), "has a key, but is not registered");
-                report.accept(changes.deregister(), "is registered, but has no key");
-                report.accept(changes.heldBack(), "has no key, and its removal is held back: " + changes.holdReason());
-            });
-            report.accept(plan.waiting(), "is replaced, and waits until a new member is in service");
+            for (Difference difference : differences) {
+                Integer port = difference.member().port();
+                (view.isInTurn(difference.host(), name) ? section.notes : section.problems)
+                        .add(new Remark(
+                                name + (port == null ? "" : ":" + port),
+                                Optional.of(difference.host()),
+                                difference.text()));
+            }
         }
         int malformed = survey.keys().malformedCount();
         if (malformed > 0 && selection.isAll()) {
@@ -90,5 +94,21 @@ record KeySection(Survey survey, List<PlanReport> plans, String path, String reg
         }
         section.summarize(count(section.rows.size(), "load balancer") + " with keys below " + path);
         return section;
+    }
+
+    private List<Difference> differences(PlanReport plan, RegionView view) {
+        Optional<String> vpc = view.vpcOf(nameOf(plan.id()));
+        List<Difference> differences = new ArrayList<>();
+        BiConsumer<Set<Member>, String> add = (members, text) -> members.stream()
+                .sorted(Comparator.comparing(Member::toString))
+                .forEach(member -> differences.add(
+                        new Difference(member, view.instances.value().hostOf(member.id(), vpc), text)));
+        plan.changes().ifPresent(changes -> {
+            add.accept(changes.register(), "has a key, but is not registered");
+            add.accept(changes.deregister(), "is registered, but has no key");
+            add.accept(changes.heldBack(), "has no key, and its removal is held back: " + changes.holdReason());
+        });
+        add.accept(plan.waiting(), "is replaced, and waits until a new member is in service");
+        return differences;
     }
 }

@@ -4,22 +4,25 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.Ec2Query;
 import io.github.rollcall.aws.internal.AutoScalingReader;
+import io.github.rollcall.aws.internal.Ec2Instance;
 import io.github.rollcall.aws.internal.Ec2Reader;
 import io.github.rollcall.aws.internal.RequestBudget;
 import io.github.rollcall.clustercron.election.AutoScalingMembers;
+import io.github.rollcall.command.names.HostNames;
 import io.github.rollcall.command.status.RegionView.Balancer;
 import io.github.rollcall.command.status.RegionView.Group;
 import io.github.rollcall.command.status.RegionView.Part;
 import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.maintenance.balancer.ListedBalancer;
+import io.github.rollcall.maintenance.cordon.CordonStore;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Diagnosis;
 import io.github.rollcall.tool.internal.Retry;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -83,9 +86,9 @@ final class RegionReader {
     /**
      * Reads the region. A failed request becomes part of the result.
      *
-     * @throws RollcallException if a named fleet does not exist
+     * @throws RollcallException if a named fleet, port or host does not exist
      */
-    Result read(List<String> fleets, Supplier<String> self) {
+    Result read(List<String> arguments, Supplier<String> self) {
         var targetGroups = start(List.<ListedBalancer>of(), () -> {
             limitTargetGroupRequests();
             return ListedBalancer.targetGroups(aws);
@@ -98,6 +101,11 @@ final class RegionReader {
         var instances = start(
                 new RegionInstances(List.of()),
                 () -> new RegionInstances(Ec2Reader.of(aws).all()));
+        // The members of a large region take minutes to read, and a cordon's last renewal must not be compared with a
+        // later time.
+        var now = instances.thenApply(hosts -> hosts.failures().isEmpty()
+                ? Ec2Query.of(aws, aws.region()).now()
+                : Timeline.system().instant());
 
         List<ListedBalancer> listed = Stream.concat(
                         classic.join().value().stream(), targetGroups.join().value().stream())
@@ -106,18 +114,41 @@ final class RegionReader {
         List<RollcallException> failures = new ArrayList<>(targetGroups.join().failures());
         failures.addAll(classic.join().failures());
         FleetSelection selection = FleetSelection.ALL;
-        if (!fleets.isEmpty()) {
+        if (!arguments.isEmpty()) {
             if (!failures.isEmpty()) {
                 throw failures.getFirst();
             }
-            selection = FleetSelection.of(fleets, aws.region(), listed, () -> complete(groups.join()), self);
+            SelectionLookup lookup = new SelectionLookup(
+                    aws.region(),
+                    listed,
+                    () -> complete(groups.join()),
+                    () -> complete(instances.join()),
+                    () -> new HostNames(aws, new CordonStore(aws, Timeline.system())),
+                    self);
+            selection = lookup.select(arguments);
         }
-        Part<List<Balancer>> balancers = members(listed, selection, failures);
-        Part<RegionInstances> hosts = instances.join();
-        Instant now = hosts.failures().isEmpty()
-                ? Ec2Query.of(aws, aws.region()).now()
-                : Timeline.system().instant();
-        return new Result(new RegionView(balancers, groups.join(), hosts, now), selection);
+        RegionView view =
+                new RegionView(members(listed, selection, failures), groups.join(), instances.join(), now.join());
+        selection.checkPorts(view);
+        return new Result(view, selection);
+    }
+
+    /**
+     * Adds the cordons that these hosts have now. The members are read after the instances, so a turn can have begun in between. If the
+     * request fails, the hosts keep their problems.
+     */
+    RegionView withNewCordons(RegionView view, List<String> hosts) {
+        try {
+            List<Ec2Instance> cordoned =
+                    Ec2Reader.of(aws).instances(new Ec2Reader.Filter("instance-id", hosts)).stream()
+                            .filter(instance ->
+                                    !InstanceCordons.of(instance).cordons().isEmpty())
+                            .toList();
+            return cordoned.isEmpty() ? view : view.with(cordoned);
+        } catch (RollcallException e) {
+            Log.of("status").debug("cannot read the cordons again: " + e.getMessage());
+            return view;
+        }
     }
 
     private static <T> T complete(Part<T> part) {
@@ -138,7 +169,7 @@ final class RegionReader {
             for (ListedBalancer one = waiting.poll(); one != null; one = waiting.poll()) {
                 try {
                     List<MemberHealth> members = patiently(one.client()::health);
-                    found.put(one.name(), new Balancer(one.name(), one.vpc(), one.isAttached(), members));
+                    found.put(one.name(), new Balancer(one.name(), one.vpc(), one.port(), one.isAttached(), members));
                     failuresInARow.set(0);
                 } catch (RollcallException e) {
                     // A load balancer that was deleted after the listing is no failure.

@@ -20,15 +20,21 @@ import org.jspecify.annotations.NullMarked;
 
 /** Prints the status as text or as JSON. All text is escaped here, because names and reasons are written by other people. */
 @NullMarked
-record StatusOutput(Optional<String> region, Instant now, List<StatusSection> sections, RegionInstances instances) {
+record StatusOutput(
+        Optional<String> region,
+        Instant now,
+        HostSection hosts,
+        List<StatusSection> sections,
+        RegionInstances instances) {
     /** A deployment starts and stops many members at once, and a healthy fleet must still fit on one screen. */
     private static final int MOST_NOTES = 3;
 
     String text(FleetStatus.Format format, boolean hasColor) {
-        boolean isAll = format == FleetStatus.Format.ALL_MEMBERS;
+        boolean isAll =
+                format == FleetStatus.Format.ALL_MEMBERS || !hosts.hosts().isEmpty();
         List<Remark> problems =
                 sections.stream().flatMap(section -> section.problems.stream()).toList();
-        StringBuilder text = new StringBuilder();
+        StringBuilder text = new StringBuilder(hosts.text());
         if (!problems.isEmpty()) {
             String[] table = table("PROBLEM", problems).split("\n", 2);
             text.append(table[0]).append('\n');
@@ -65,13 +71,7 @@ record StatusOutput(Optional<String> region, Instant now, List<StatusSection> se
     private String table(String heading, List<Remark> remarks) {
         TextTable table = new TextTable("NAME", "HOST", heading);
         for (Remark remark : remarks) {
-            String host = remark.host()
-                    .map(id -> instances
-                            .nameOf(id)
-                            .map(name -> name + " (" + id + ")")
-                            .orElse(id))
-                    .orElse("");
-            table.row(remark.name(), host, remark.text());
+            table.row(remark.name(), remark.host().map(instances::describe).orElse(""), remark.text());
         }
         return table.toString();
     }
@@ -120,6 +120,10 @@ record StatusOutput(Optional<String> region, Instant now, List<StatusSection> se
         all.add("notes", remarks("note", section -> section.notes));
         JsonArray subjects = new JsonArray();
         all.add("subjects", subjects);
+        all.add("hosts", hosts.rows());
+        for (StatusSubject subject : StatusSubject.values()) {
+            all.add(subject.field, new JsonArray());
+        }
         for (StatusSection section : sections) {
             JsonObject subject = new JsonObject();
             subject.addProperty("subject", section.subject.field);

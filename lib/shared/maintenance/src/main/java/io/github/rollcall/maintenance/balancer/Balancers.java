@@ -25,10 +25,8 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** Finds load balancers by name, and the registrations of an instance or an address. */
 @NullMarked
@@ -60,18 +58,12 @@ public record Balancers(AwsClients aws) {
 
     /** Returns the sorted names of all load balancers and target groups that {@link #named} accepts. */
     public List<String> names(Retry retry) {
-        List<String> classic = retry.get(() -> AwsErrors.translate(() -> aws
-                .client(ElasticLoadBalancingClient.builder())
-                .describeLoadBalancersPaginator()
-                .loadBalancerDescriptions()
-                .stream()
-                .map(one -> BalancerName.CLASSIC + one.loadBalancerName())
-                .toList()));
-        Stream<String> groups = retry.get(this::targetGroups).stream()
-                .filter(group ->
-                        group.targetType() == TargetTypeEnum.INSTANCE || group.targetType() == TargetTypeEnum.IP)
-                .map(group -> BalancerName.GROUP + group.targetGroupName());
-        return Stream.concat(classic.stream(), groups).sorted().toList();
+        return Stream.concat(
+                        retry.get(() -> ListedBalancer.classic(aws)).stream(),
+                        retry.get(() -> ListedBalancer.targetGroups(aws)).stream())
+                .map(ListedBalancer::name)
+                .sorted()
+                .toList();
     }
 
     private List<TargetGroup> targetGroups() {

@@ -17,10 +17,12 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEn
  *
  * @param name {@code elb/NAME} or {@code tg/NAME}
  * @param vpc the VPC in which the addresses of a target group are valid
- * @param isAttached false for a target group that no load balancer uses
+ * @param port the port of a target group, which a member has unless it was registered with another one
+ * @param usedBy the ARNs of the load balancers that use a target group
  */
 @NullMarked
-public record ListedBalancer(String name, Optional<String> vpc, boolean isAttached, LoadBalancer client) {
+public record ListedBalancer(
+        String name, Optional<String> vpc, Optional<Integer> port, List<String> usedBy, LoadBalancer client) {
     /** Returns the classic load balancers of the region. */
     public static List<ListedBalancer> classic(AwsClients aws) {
         ElasticLoadBalancingClient client = aws.client(ElasticLoadBalancingClient.builder());
@@ -28,7 +30,8 @@ public record ListedBalancer(String name, Optional<String> vpc, boolean isAttach
                 .map(one -> new ListedBalancer(
                         "elb/" + one.loadBalancerName(),
                         Optional.empty(),
-                        true,
+                        Optional.empty(),
+                        List.of(),
                         new ClassicLoadBalancer(client, one.loadBalancerName())))
                 .toList());
     }
@@ -42,9 +45,23 @@ public record ListedBalancer(String name, Optional<String> vpc, boolean isAttach
                 .map(group -> new ListedBalancer(
                         "tg/" + group.targetGroupName(),
                         Optional.ofNullable(group.vpcId()),
-                        !group.loadBalancerArns().isEmpty(),
+                        Optional.ofNullable(group.port()),
+                        group.loadBalancerArns(),
                         TargetGroupClient.of(client, group, null)))
                 .toList());
+    }
+
+    /** Returns false for a target group that no load balancer uses. */
+    public boolean isAttached() {
+        return !(client instanceof TargetGroupClient) || !usedBy.isEmpty();
+    }
+
+    /** Returns true if the load balancer with this name or ARN uses this target group. */
+    public boolean isUsedBy(String nameOrArn) {
+        return usedBy.stream()
+                .anyMatch(arn -> arn.equals(nameOrArn)
+                        || arn.replaceFirst(".*:loadbalancer/[^/]+/([^/]+)/.*", "$1")
+                                .equals(nameOrArn));
     }
 
     /** Returns true if this is the target group with this ARN. */
