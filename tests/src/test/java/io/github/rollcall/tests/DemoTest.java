@@ -136,8 +136,8 @@ class DemoTest {
         awaitPart(demo.out().split(WAITING, -1).length);
         String[] operator = shown("rollcall: ").split("The node stays out|Any colleague", -1);
         assertThat(operator[0])
-                .containsPattern("tg/site:8080 +node-. \\(" + members.get(2) + "\\) .*stopped")
-                .containsPattern("job cleanup +node-. \\(" + members.get(0) + "\\) +failed");
+                .containsPattern("tg/site:8080 +node-. \\(" + members.get(2) + ", [0-9.]+\\) .*stopped")
+                .containsPattern("job cleanup +node-. \\(" + members.get(0) + ", [0-9.]+\\) +failed");
         assertThat(operator[1]).contains("bad disk").containsPattern("(?m)" + members.get(0) + " .* -$");
         assertThat(operator[2]).contains("is back").containsPattern("(?m)" + members.get(0) + " .* registered$");
         assertThat(withoutVaryingValues(demo.out())).containsSubsequence(linesInTheReadme());
