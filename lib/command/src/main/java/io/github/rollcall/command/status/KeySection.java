@@ -42,7 +42,7 @@ record KeySection(Survey survey, List<PlanReport> plans, String path, String reg
         return new AbsentHosts.Keys(
                 balancers.stream().map(this::nameOf).collect(Collectors.toSet()),
                 balancers.stream()
-                        .filter(id -> survey.keys().members(id).memberClass().isExclusive())
+                        .filter(id -> survey.keys().members(id).isExclusive())
                         .collect(Collectors.toMap(
                                 this::nameOf, id -> survey.keys().members(id).members())));
     }

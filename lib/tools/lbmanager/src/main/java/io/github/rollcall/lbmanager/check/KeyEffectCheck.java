@@ -52,8 +52,8 @@ final class KeyEffectCheck {
         keys.apply(Map.of(path + "/" + key, Long.MAX_VALUE));
         DesiredMembers after = keys.members(id);
         // A key of class multiple does not affect the members without a key.
-        Set<Member> caused = after.memberClass().isExclusive()
-                ? Sets.difference(removed(after, actual), before.memberClass().isExclusive() ? anyway : Set.of())
+        Set<Member> caused = after.isExclusive()
+                ? Sets.difference(removed(after, actual), before.isExclusive() ? anyway : Set.of())
                 : Sets.intersection(removed(after, actual), actual.complete(before.members()));
 
         if (caused.isEmpty()) {
@@ -72,9 +72,7 @@ final class KeyEffectCheck {
         // Beside a key of the class single, a new key of either class replaces that member.
         return Finding.warning(
                 detail + ", because " + reason,
-                before.memberClass().isExclusive()
-                        ? ManagerRemedies.KEEP_MEMBERS
-                        : "if they must stay, use the class multiple");
+                before.isExclusive() ? ManagerRemedies.KEEP_MEMBERS : "if they must stay, use the class multiple");
     }
 
     /** Reports that the effect of the key could not be determined. */

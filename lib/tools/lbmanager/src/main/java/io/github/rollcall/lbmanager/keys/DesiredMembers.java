@@ -31,6 +31,11 @@ public record DesiredMembers(MemberClass memberClass, Set<Member> members, List<
     /** A key and when it was put. @param text the key below the configuration's path */
     public record Key(String text, MemberClass memberClass, Member member, long revision) {}
 
+    /** Returns true if there is a key, and it replaces every other member. */
+    public boolean isExclusive() {
+        return memberClass != null && memberClass.isExclusive();
+    }
+
     /** Pure. @param keys those of one load balancer */
     public static DesiredMembers of(Collection<Key> keys) {
         if (keys.isEmpty()) {

@@ -74,7 +74,7 @@ public final class VanishedKeys {
     /** Returns the members of a load balancer whose keys may still return. A key of class single replaces them all. */
     public synchronized Set<Member> awaitedIn(LoadBalancerId balancer) {
         forgetIfExpired();
-        return index.members(balancer).memberClass().isExclusive() ? Set.of() : Set.copyOf(awaited.get(balancer));
+        return index.members(balancer).isExclusive() ? Set.of() : Set.copyOf(awaited.get(balancer));
     }
 
     private void forgetIfExpired() {

@@ -56,8 +56,7 @@ public record ManagedRecord(
     }
 
     static boolean keepsExisting(DesiredMembers keys, ChangeRules rules) {
-        return rules.policy() == ChangeRules.Policy.KEEP_EXISTING
-                && !keys.memberClass().isExclusive();
+        return rules.policy() == ChangeRules.Policy.KEEP_EXISTING && !keys.isExclusive();
     }
 
     /**

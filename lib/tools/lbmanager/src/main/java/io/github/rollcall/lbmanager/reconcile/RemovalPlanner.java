@@ -39,8 +39,7 @@ final class RemovalPlanner {
 
     /** Returns true if all old members wait for the one member of class {@code single}. */
     boolean switchesOver(Situation situation) {
-        return rules.switchTimeout() != null
-                && situation.desired().memberClass().isExclusive();
+        return rules.switchTimeout() != null && situation.desired().isExclusive();
     }
 
     Step next(Situation situation, ChangePlan plan) {

@@ -85,7 +85,7 @@ record Situation(
 
     /** Returns the members without a key that stay, because a cordon covers every member that could replace them. */
     Set<Member> irreplaceable(ChangeRules rules) {
-        boolean isSingle = desired.memberClass().isExclusive();
+        boolean isSingle = desired.isExclusive();
         if (!cordons().coversAll(desired) || (!isSingle && rules.switchTimeout() == null)) {
             return Set.of();
         }

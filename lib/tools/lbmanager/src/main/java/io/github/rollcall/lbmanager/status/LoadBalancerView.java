@@ -40,8 +40,7 @@ public final class LoadBalancerView {
         Set<Member> desired =
                 actual.map(known -> known.complete(keys.members())).orElse(keys.members());
         Set<Member> registered = actual.map(Observation.Members::members).orElse(Set.of());
-        Set<Member> existing =
-                keys.memberClass().isExclusive() ? Set.of() : state.record().existing();
+        Set<Member> existing = keys.isExclusive() ? Set.of() : state.record().existing();
         List<Status.Member> members = Stream.of(desired, registered, covered, health.keySet())
                 .flatMap(Set::stream)
                 .distinct()
