@@ -21,7 +21,13 @@ import software.amazon.awssdk.core.SdkRequest;
 import software.amazon.awssdk.core.SdkResponse;
 
 /** SDK clients that call the stand-in without HTTP, with the backoff of the SDK's standard retry strategy. */
-record DirectClients(StrictAws aws, String caller, int retries, Consumer<Duration> sleeper, Random random) {
+record DirectClients(
+        StrictAws aws,
+        String caller,
+        int retries,
+        Consumer<Duration> sleeper,
+        Random random,
+        Runnable beforeBalancerRequest) {
     /** A client of any other service or region connects to this closed port, and never to AWS. */
     private static final String NOWHERE = "http://127.0.0.1:1";
 
@@ -80,6 +86,9 @@ record DirectClients(StrictAws aws, String caller, int retries, Consumer<Duratio
     }
 
     private SdkResponse send(Api api, SdkRequest request) {
+        if (api == aws.classic || api == aws.targetGroups) {
+            beforeBalancerRequest.run();
+        }
         // The library's only plugin is the one with which SingleAttempt turns off retries.
         boolean isSingle = request.overrideConfiguration()
                 .filter(override -> !override.plugins().isEmpty())

@@ -329,13 +329,18 @@ public final class StrictAws implements AutoCloseable {
      * @param retries as {@code --aws-retries}
      */
     public AwsClients clients(String caller, int retries) {
-        return new DirectClients(this, caller, retries, sleeper, random).asAwsClients();
+        return clients(caller, retries, () -> {});
+    }
+
+    /** Returns clients that run an action before each request to Elastic Load Balancing, in place of an interceptor. */
+    public AwsClients clients(String caller, int retries, Runnable beforeBalancerRequest) {
+        return new DirectClients(this, caller, retries, sleeper, random, beforeBalancerRequest).asAwsClients();
     }
 
     /** Returns one client that calls this account directly and does not retry, such as a {@code Route53Client}. */
     public <C extends SdkClient> C client(Class<C> type) {
         Api api = apis().stream().filter(type::isInstance).findFirst().orElseThrow();
-        return type.cast(new DirectClients(this, "test", 0, sleeper, random).client(api));
+        return type.cast(new DirectClients(this, "test", 0, sleeper, random, () -> {}).client(api));
     }
 
     /** Returns the URL for {@code AWS_ENDPOINT_URL}, and starts to listen on loopback if necessary. */

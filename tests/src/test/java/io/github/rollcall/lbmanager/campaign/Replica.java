@@ -1,6 +1,7 @@
 package io.github.rollcall.lbmanager.campaign;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.RequestBudget;
 import io.github.rollcall.etcd.KeyRevisions;
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.etcd.WatchGap;
@@ -53,6 +54,12 @@ final class Replica implements ReconcileQueue.Scheduler {
     private static final Duration RESYNC = Duration.ofSeconds(60);
     private static final int LONGEST_LATENCY_MILLIS = 200;
 
+    private enum Latency {
+        RANDOM,
+        NONE
+    }
+
+    private final Latency latency;
     private final Simulation time;
     private final Simulation.Host host;
     private final SimulatedEtcd etcd;
@@ -79,15 +86,38 @@ final class Replica implements ReconcileQueue.Scheduler {
             ChangeRules rules,
             Defect defect,
             Consumer<LoadBalancerId> checkRules) {
+        this(time, etcd, aws.clients("lbmanager", 0), rules, defect, checkRules, Latency.RANDOM);
+    }
+
+    /** Returns a replica with the default of {@code --aws-rate}. Each request to a load balancer takes 20 ms. */
+    static Replica withRequestLimit(Simulation time, SimulatedEtcd etcd, StrictAws aws, ChangeRules rules) {
+        RequestBudget budget = new RequestBudget(10, 40, time::nanoTime, time::sleep);
+        AwsClients clients = aws.clients("lbmanager", 0, () -> {
+            budget.acquire();
+            time.sleep(Duration.ofMillis(20));
+        });
+        return new Replica(time, etcd, clients, rules, Defect.NONE, _ -> {}, Latency.NONE);
+    }
+
+    private Replica(
+            Simulation time,
+            SimulatedEtcd etcd,
+            AwsClients clients,
+            ChangeRules rules,
+            Defect defect,
+            Consumer<LoadBalancerId> checkRules,
+            Latency latency) {
+        this.latency = latency;
         this.time = time;
         this.etcd = etcd;
         this.defect = defect;
         this.checkRules = checkRules;
         host = time.host();
-        AwsClients clients = aws.clients("lbmanager", 0);
         LoadBalancerApis real = new LoadBalancerApis(clients, 10, () -> {});
         Function<LoadBalancerId, LoadBalancerApi> apis =
-                id -> RemoteApi.of(real.of(id), this::latency, this::requireLeader);
+                id -> latency == Latency.NONE && id.kind() == LoadBalancerId.Kind.ELB
+                        ? real.of(id)
+                        : RemoteApi.of(real.of(id), this::latency, this::requireLeader);
         ChangeHistory history = new ChangeHistory();
         Planner planner = new Planner(rules, Optional.empty());
         CordonWatch cordons = new CordonWatch(clients, keys, apis, this);
@@ -220,7 +250,9 @@ final class Replica implements ReconcileQueue.Scheduler {
     }
 
     private void latency() {
-        time.sleep(Duration.ofMillis(1L + time.random().nextInt(LONGEST_LATENCY_MILLIS)));
+        if (latency == Latency.RANDOM) {
+            time.sleep(Duration.ofMillis(1L + time.random().nextInt(LONGEST_LATENCY_MILLIS)));
+        }
     }
 
     /** A partition can lose the request, or only its response. */

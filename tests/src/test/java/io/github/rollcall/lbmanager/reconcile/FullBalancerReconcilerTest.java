@@ -90,7 +90,7 @@ class FullBalancerReconcilerTest {
                 () -> elapsed.toNanos());
         for (int step = 0; step < 500; step++) {
             Optional<Duration> next =
-                    reconciler.reconcile(state).untilNextStep().map(elapsed::plus);
+                    Steps.next(reconciler, state).untilNextStep().map(elapsed::plus);
             if (next.isEmpty() || next.get().compareTo(end) > 0) {
                 elapsed = end;
                 return String.join(

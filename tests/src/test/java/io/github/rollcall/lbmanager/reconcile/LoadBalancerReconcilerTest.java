@@ -179,7 +179,7 @@ class LoadBalancerReconcilerTest {
     /** Runs steps as the loop does, until one is not due immediately, and returns the delay until that step. */
     private Optional<Duration> reconcile() {
         for (int i = 0; i < 20; i++) {
-            Optional<Duration> again = reconciler().reconcile(state).untilNextStep();
+            Optional<Duration> again = Steps.next(reconciler(), state).untilNextStep();
             if (again.isEmpty() || !again.get().isZero()) {
                 return again;
             }

@@ -60,7 +60,7 @@ class VanishedKeysTest {
 
     private String after(int seconds) {
         elapsed = elapsed.plusSeconds(seconds);
-        for (int step = 0; reconciler.reconcile(state) instanceof StepResult.Continue; step++) {
+        for (int step = 0; Steps.next(reconciler, state) instanceof StepResult.Continue; step++) {
             assertThat(step).isLessThan(20);
         }
         return String.join(" ", aws.members.stream().map(Member::id).sorted().toList())

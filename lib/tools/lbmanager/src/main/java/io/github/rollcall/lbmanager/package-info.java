@@ -11,6 +11,8 @@
  *       {@code SuccessorRuleTest}, {@code ReplacedMembersTest}, {@code ReplacementCampaignTest}.
  *   <li>A cordoned member is not registered, replaces nobody and is not forgotten: {@code CordonRule}, {@code CordonWatch}. Tested by
  *       {@code CordonedMembersTest}, {@code CordonWatchTest}, {@code ReplacementCampaignTest}.
+ *   <li>Polls of health delay no change, do not stop the resync, and are discarded after a change: {@code HealthPoll}, {@code
+ *       RequestBudget}. Tested by {@code RequestSharesTest}, {@code HealthPollTest}, {@code RequestBudgetTest}.
  *   <li>Which members leave a full load balancer, and when: {@code RoomRule}. Tested by {@code FullBalancerReconcilerTest}.
  *   <li>A read that may lag does not prove that a member is absent: {@code ReadLag}. Tested by
  *       {@code LoadBalancerReconcilerTest}.

@@ -1,6 +1,9 @@
 package io.github.rollcall.aws.internal;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -10,16 +13,30 @@ import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 
 /**
- * A token bucket like the one with which AWS throttles an account. It starts full. Background requests leave a quarter of the
- * bucket to other requests, so a periodic read never makes a change wait. AWS throttles by account and region, so
- * the clients of a region share one budget. It is thread-safe.
+ * A token bucket like the one with which AWS throttles an account. It starts full. AWS throttles by account and region, so the clients of a
+ * region share one budget. It is thread-safe.
+ *
+ * <p>Background requests and polls leave a quarter of the bucket to other requests, so they never make a change wait. If both kinds are
+ * waiting, they take turns, so neither stops the other.
  */
 @NullMarked
 public final class RequestBudget implements ExecutionInterceptor {
     /** "Request throttling for the Elastic Load Balancing API" documents a bucket of 40 requests that refills at 10 per second. */
     private static final double BURST_SECONDS = 4;
 
-    private static final ThreadLocal<Boolean> IS_BACKGROUND = ThreadLocal.withInitial(() -> false);
+    private enum Kind {
+        FOREGROUND,
+        BACKGROUND,
+        POLL
+    }
+
+    /** A request that waits for a spare token. Each round has at most one request of each kind. */
+    private record Turn(long round, Kind kind) {}
+
+    private static final ScopedValue<Kind> KIND = ScopedValue.newInstance();
+
+    private final NavigableSet<Turn> waiting =
+            new TreeSet<>(Comparator.comparingLong(Turn::round).thenComparing(Turn::kind));
 
     private final double tokensPerNano;
     private final double capacity;
@@ -30,6 +47,7 @@ public final class RequestBudget implements ExecutionInterceptor {
     private double tokens;
 
     private long refilledAt;
+    private long servedRound;
 
     /**
      * Creates a full bucket.
@@ -41,7 +59,8 @@ public final class RequestBudget implements ExecutionInterceptor {
         this(rate, burst, System::nanoTime, RequestBudget::sleepUninterruptibly);
     }
 
-    RequestBudget(double rate, double burst, LongSupplier nanoTime, Consumer<Duration> sleep) {
+    /** Creates a full bucket on another clock. */
+    public RequestBudget(double rate, double burst, LongSupplier nanoTime, Consumer<Duration> sleep) {
         this.tokensPerNano = rate / 1e9;
         this.capacity = Math.max(1, burst);
         this.nanoTime = nanoTime;
@@ -63,23 +82,24 @@ public final class RequestBudget implements ExecutionInterceptor {
 
     /** Runs a task on this thread. Its AWS requests yield to all requests that are made outside this method. */
     public static void inBackground(Runnable task) {
-        boolean before = IS_BACKGROUND.get();
-        IS_BACKGROUND.set(true);
-        try {
-            task.run();
-        } finally {
-            IS_BACKGROUND.set(before);
-        }
+        ScopedValue.where(KIND, Kind.BACKGROUND).run(task);
+    }
+
+    /** Runs a task on this thread. Its AWS requests yield as those of {@link #inBackground} do, and take turns with them. */
+    public static void asPoll(Runnable task) {
+        ScopedValue.where(KIND, Kind.POLL).run(task);
     }
 
     /** Blocks until this thread may send one request. */
-    void acquire() {
-        if (IS_BACKGROUND.get()) {
-            for (Duration wait = takeIfSpare(); !wait.isZero(); wait = takeIfSpare()) {
-                sleep.accept(wait);
-            }
-        } else {
+    public void acquire() {
+        Kind kind = KIND.orElse(Kind.FOREGROUND);
+        if (kind == Kind.FOREGROUND) {
             sleep.accept(take());
+            return;
+        }
+        Turn turn = lineUp(kind);
+        for (Duration wait = takeIfSpare(turn); !wait.isZero(); wait = takeIfSpare(turn)) {
+            sleep.accept(wait);
         }
     }
 
@@ -106,12 +126,27 @@ public final class RequestBudget implements ExecutionInterceptor {
         return timeUntil(0);
     }
 
-    /** Takes a token and returns zero, or else returns the time until one may be spare. */
-    private synchronized Duration takeIfSpare() {
+    private synchronized Turn lineUp(Kind kind) {
+        long round = waiting.stream()
+                        .filter(other -> other.kind() == kind)
+                        .mapToLong(Turn::round)
+                        .max()
+                        .orElse(servedRound)
+                + 1;
+        Turn turn = new Turn(round, kind);
+        waiting.add(turn);
+        return turn;
+    }
+
+    /** Takes a token and returns zero, or else returns the time until one may be spare for this request. */
+    private synchronized Duration takeIfSpare(Turn turn) {
         refill();
-        Duration wait = timeUntil(Math.floor(capacity / 4) + 1);
+        int ahead = waiting.headSet(turn).size();
+        Duration wait = timeUntil(Math.floor(capacity / 4) + 1 + ahead);
         if (wait.isZero()) {
             tokens--;
+            waiting.remove(turn);
+            servedRound = Math.max(servedRound, turn.round());
         }
         return wait;
     }

@@ -7,10 +7,15 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.cordon.CordonSource;
 import io.github.rollcall.lbmanager.keys.DeletedKeys;
 import io.github.rollcall.lbmanager.keys.KeyIndex;
+import io.github.rollcall.lbmanager.reconcile.HealthPoll.Response;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -120,10 +125,14 @@ public final class LoadBalancerReconciler {
 
     private StepResult perform(Step step, Situation situation, LoadBalancerState state, StepApplier applier) {
         return switch (step) {
-            case Step.ReadHealth(Step.Purpose purpose) -> {
-                Situation informed = situation.with(readHealth(state, situation, purpose));
-                yield perform(planner.next(informed), informed, state, applier);
-            }
+            case Step.ReadHealth(Step.Purpose purpose) ->
+                healthFor(purpose, state, situation)
+                        .map(response -> situation.with(interpret(response, purpose, state, situation)))
+                        .map(informed -> perform(planner.next(informed), informed, state, applier))
+                        // A load balancer with new members settles without their health.
+                        .orElseGet(() -> purpose == Step.Purpose.NEW_MEMBERS
+                                ? new StepResult.Continue()
+                                : new StepResult.Done());
             case Step.ReadPropagation(SwitchOver pending) -> {
                 DnsApi dns = (DnsApi) apis.apply(state.id());
                 Situation informed =
@@ -142,32 +151,60 @@ public final class LoadBalancerReconciler {
         };
     }
 
-    private Health readHealth(LoadBalancerState state, Situation situation, Step.Purpose purpose) {
-        Set<Member> returning = situation.isDomainName()
-                ? Set.of()
-                : Sets.intersection(state.recentlyDeregistered(), situation.wanted());
+    /**
+     * Returns the health, or nothing if it has to be polled first. Only a removal that a key has just caused reads it with the priority of a
+     * change. Directly after a registration, the removal will probably wait anyway. The health of a domain name needs no request.
+     */
+    private Optional<Response> healthFor(Step.Purpose purpose, LoadBalancerState state, Situation situation) {
+        boolean isPartOfChange = purpose != Step.Purpose.NEW_MEMBERS
+                && state.hasUnjudgedKeys()
+                && !situation.record().newMembers().hasAnySince(situation.now().minus(TrafficRule.VISIBLE_WITHIN));
+        if (!isPartOfChange && !situation.isDomainName()) {
+            return state.takePolledHealth(situation.nanoTime());
+        }
         state.healthRequested();
+        Set<Member> deregistered = situation.isDomainName() ? Set.of() : state.recentlyDeregistered();
+        return Optional.of(requestHealth(state.id(), situation.actual().members(), deregistered));
+    }
+
+    /** Sends the poll that a step has requested. Returns true if the next step can use its response. */
+    boolean poll(LoadBalancerState state) {
+        return state.pollStarted()
+                .map(poll -> state.pollFinished(
+                        poll,
+                        requestHealth(state.id(), poll.members(), poll.recentlyDeregistered()),
+                        nanoTime.getAsLong()))
+                .orElse(false);
+    }
+
+    private Response requestHealth(LoadBalancerId id, Set<Member> members, Set<Member> recentlyDeregistered) {
         try {
-            return Health.Reported.of(
-                    apis.apply(state.id())
-                            .one(state.id(), situation.actual().members())
-                            .health(),
-                    returning);
+            return new Response.Listed(apis.apply(id).one(id, members).health(), recentlyDeregistered);
         } catch (RollcallException e) {
-            Health.Failed failed = new Health.Failed(e);
-            String unreadable = "cannot read the health of the members: " + e.getMessage();
-            switch (purpose) {
-                case NEW_MEMBERS -> state.log().debug(unreadable);
-                case ROOM -> state.log().info(unreadable);
-                case SUCCESSORS -> {
-                    if (failed.isDenied()) {
-                        state.log()
-                                .warn("not waiting for the new member, because its health cannot be read: "
-                                        + e.getMessage());
-                    }
+            return new Response.Failed(e);
+        }
+    }
+
+    private static Health interpret(
+            Response response, Step.Purpose purpose, LoadBalancerState state, Situation situation) {
+        return switch (response) {
+            case Response.Listed(List<MemberHealth> rows, Set<Member> deregistered) ->
+                Health.Reported.of(rows, Sets.intersection(deregistered, situation.wanted()));
+            case Response.Failed(RollcallException cause) -> logged(new Health.Failed(cause), purpose, state.log());
+        };
+    }
+
+    private static Health logged(Health.Failed failed, Step.Purpose purpose, Log log) {
+        String reason = failed.failure().getMessage();
+        switch (purpose) {
+            case NEW_MEMBERS -> log.debug("cannot read the health of the members: " + reason);
+            case ROOM -> log.info("cannot read the health of the members: " + reason);
+            case SUCCESSORS -> {
+                if (failed.isDenied()) {
+                    log.warn("not waiting for the new member, because its health cannot be read: " + reason);
                 }
             }
-            return failed;
         }
+        return failed;
     }
 }

@@ -68,6 +68,11 @@ public final class LoadBalancerState {
     /** The members have been read while some were new, and their health has not been requested since. */
     private boolean isHealthDue;
 
+    /** A key has changed since the health was last requested. */
+    private boolean hasUnjudgedKeys;
+
+    private HealthPoll poll = new HealthPoll.None();
+
     private boolean hasUnwrittenRecord;
 
     private BalancerCordons cordons = BalancerCordons.UNKNOWN;
@@ -141,6 +146,7 @@ public final class LoadBalancerState {
         if (ownership.management() == LoadBalancerSnapshot.Management.UNMANAGED) {
             observation = new Observation.Unread();
         }
+        hasUnjudgedKeys = true;
         progress = Progress.OUTDATED;
     }
 
@@ -170,6 +176,7 @@ public final class LoadBalancerState {
         }
         if (!result.equals(observation)) {
             observation = result;
+            discardPoll();
             progress = Progress.OUTDATED;
         } else if (progress == Progress.IN_SYNC) {
             // The old objects are kept, so the new ones are collected young.
@@ -225,6 +232,7 @@ public final class LoadBalancerState {
     /** The cordon of a member has begun or ended, and AWS may not show the script's changes yet. */
     synchronized void cordonChanged() {
         isReadDue = true;
+        discardPoll();
         lag = lag.afterPossibleChange(clock.instant());
         progress = Progress.OUTDATED;
     }
@@ -236,8 +244,68 @@ public final class LoadBalancerState {
         return lag.remaining(now);
     }
 
+    // --- health
+
+    synchronized boolean hasUnjudgedKeys() {
+        return hasUnjudgedKeys;
+    }
+
+    /** A step reads the health itself. */
     synchronized void healthRequested() {
         isHealthDue = false;
+        hasUnjudgedKeys = false;
+        poll = new HealthPoll.None();
+    }
+
+    /** Returns the response of a recent poll, once. Without one, it requests a poll, whose end queues the next step. */
+    synchronized Optional<HealthPoll.Response> takePolledHealth(long now) {
+        if (poll instanceof HealthPoll.Finished(HealthPoll.Response response, long at)
+                && now - at < TrafficRule.VISIBLE_WITHIN.toNanos()) {
+            healthRequested();
+            return Optional.of(response);
+        }
+        HealthPoll next = poll instanceof HealthPoll.Running ? poll : new HealthPoll.Requested();
+        healthRequested();
+        poll = next;
+        return Optional.empty();
+    }
+
+    synchronized boolean isPollRequested() {
+        return poll instanceof HealthPoll.Requested;
+    }
+
+    synchronized boolean awaitsPoll() {
+        return isPollRequested() || poll instanceof HealthPoll.Running;
+    }
+
+    /** Returns the poll to send, if one is requested. While the members are unknown or changing, a later step requests it again. */
+    synchronized Optional<HealthPoll.Running> pollStarted() {
+        if (!isPollRequested()) {
+            return Optional.empty();
+        }
+        Optional<HealthPoll.Running> running = observation
+                .known()
+                .filter(_ -> !isChanging)
+                .map(known -> new HealthPoll.Running(++lastTicket, known.members(), recentlyDeregistered()));
+        poll = running.isPresent() ? running.get() : new HealthPoll.None();
+        return running;
+    }
+
+    /** Returns false if the response is discarded. */
+    synchronized boolean pollFinished(HealthPoll.Running running, HealthPoll.Response response, long now) {
+        if (!poll.equals(running)) {
+            return false;
+        }
+        poll = new HealthPoll.Finished(response, now);
+        isHealthDue = true;
+        return true;
+    }
+
+    /** A response from before a change of the members could show a new member as absent, or a removed one as in service. */
+    private void discardPoll() {
+        if (!isPollRequested()) {
+            poll = new HealthPoll.None();
+        }
     }
 
     /** Returns the members that a lagging read may still show as they were before their deregistration. */
@@ -260,6 +328,7 @@ public final class LoadBalancerState {
     /** Replaces the observation with newer knowledge than any read that is in progress. */
     private void assume(Observation known) {
         observation = known;
+        discardPoll();
         observedAt = ++lastTicket;
         progress = Progress.OUTDATED;
     }
@@ -274,6 +343,8 @@ public final class LoadBalancerState {
     synchronized void takenOver(Optional<ManagedRecord> record) {
         ownership = record.map(Ownership::of).orElse(Ownership.NONE);
         hasUnwrittenRecord = false;
+        hasUnjudgedKeys = false;
+        poll = new HealthPoll.None();
         cordons = BalancerCordons.UNKNOWN;
         refusals = Refusals.NONE;
         switchOver = Optional.empty();
@@ -343,6 +414,7 @@ public final class LoadBalancerState {
 
     synchronized void changeStarted() {
         isChanging = true;
+        discardPoll();
         changes++;
     }
 

@@ -28,6 +28,10 @@ public record NewMembers(Map<Member, Instant> since) {
         return since.keySet();
     }
 
+    boolean hasAnySince(Instant time) {
+        return since.values().stream().anyMatch(time::isBefore);
+    }
+
     /** Adds members that are about to be registered. */
     public NewMembers with(Set<Member> registered, Instant now) {
         Map<Member, Instant> all = new HashMap<>(since);

@@ -43,6 +43,8 @@ import org.jspecify.annotations.NullMarked;
  * <p>Every {@code --resync}, lbmanager reads all load balancers and corrects manual changes. At the same interval, and at least
  * every minute, it compares a checksum of all keys with its own. Both run in the background while new keys are processed. If
  * the watch has missed a change, all keys are read again.
+ *
+ * <p>Changes go first under {@code --aws-rate}. The resync and the polls of health have their own workers, and share the other requests.
  */
 @NullMarked
 public final class ReconcileLoop implements CordonWatch.Listener {
@@ -64,6 +66,7 @@ public final class ReconcileLoop implements CordonWatch.Listener {
 
     private final ConcurrentMap<LoadBalancerId, LoadBalancerState> states = new ConcurrentHashMap<>();
     private final ReconcileQueue<LoadBalancerId> reconciliations;
+    private final ReconcileQueue<LoadBalancerId> polls;
     private final ReconcileQueue<Lane> reads;
     private final ConcurrentMap<Lane, OutageLog> readOutages = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -113,8 +116,10 @@ public final class ReconcileLoop implements CordonWatch.Listener {
         this.history = history;
         this.clock = clock;
         reconciliations = new ReconcileQueue<>(concurrency, id -> Lane.of(id).name(), this::reconcile, scheduler);
+        polls = new ReconcileQueue<>(concurrency, id -> Lane.of(id).name(), this::poll, scheduler);
         reads = new ReconcileQueue<>(Integer.MAX_VALUE, lane -> "", this::read, scheduler);
         reconciliations.onIdle(this::notifyWaiters);
+        polls.onIdle(this::notifyWaiters);
         reads.onIdle(this::notifyWaiters);
     }
 
@@ -163,8 +168,10 @@ public final class ReconcileLoop implements CordonWatch.Listener {
         }
         if (!awaitingSettled.isEmpty()
                 && reads.isIdle()
+                && polls.isIdle()
                 && reconciliations.isIdle()
-                && states.values().stream().noneMatch(state -> state.awaitsCordons() && !isReleased(state))
+                && states.values().stream()
+                        .noneMatch(state -> (state.awaitsCordons() || state.awaitsPoll()) && !isReleased(state))
                 && snapshots().stream().allMatch(LoadBalancerSnapshot::isSettled)) {
             awaitingSettled.removeIf(waiter -> waiter.complete(null));
         }
@@ -331,11 +338,26 @@ public final class ReconcileLoop implements CordonWatch.Listener {
         }
         try {
             Optional<Duration> delay = reconciler.reconcile(state).untilNextStep();
+            if (state.isPollRequested()) {
+                polls.add(id);
+            }
             // A key that arrived during the retry of a failure has not been queued.
             return state.isOutdated() ? Optional.of(Duration.ZERO) : delay;
         } catch (RollcallException e) {
             return isActive() ? Optional.of(backOff(state, e)) : Optional.empty();
         }
+    }
+
+    private Optional<Duration> poll(LoadBalancerId id) {
+        LoadBalancerState state = states.get(id);
+        if (state != null && isActive()) {
+            RequestBudget.asPoll(() -> {
+                if (reconciler.poll(state)) {
+                    reconciliations.add(id);
+                }
+            });
+        }
+        return Optional.empty();
     }
 
     private Duration backOff(LoadBalancerState state, RollcallException cause) {

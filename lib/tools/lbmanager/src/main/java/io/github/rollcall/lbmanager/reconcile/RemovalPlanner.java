@@ -24,7 +24,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RemovalPlanner {
     private static final Duration FIRST_HEALTH_POLL = Duration.ofMillis(250);
-    private static final Duration LONGEST_HEALTH_POLL = Duration.ofSeconds(15);
+    private static final Duration USUAL_HEALTH_POLL = Duration.ofSeconds(15);
+    private static final Duration LONGEST_HEALTH_POLL = Duration.ofMinutes(1);
 
     private final ChangeRules rules;
 
@@ -82,10 +83,12 @@ final class RemovalPlanner {
         if (!decision.leaving().isEmpty()) {
             return new Step.MakeRoom(decision);
         }
+        Duration waited = decision.next().elapsed(situation.nanoTime());
         return new Step.AwaitRoom(
                 decision.next(),
                 poll(
-                        decision.next().elapsed(situation.nanoTime()),
+                        pause(waited),
+                        waited,
                         RoomRule.FAILS_AFTER,
                         "AWS shows no result of the members' health checks after "
                                 + Durations.format(RoomRule.FAILS_AFTER) + ": the old members stay registered"));
@@ -173,19 +176,32 @@ final class RemovalPlanner {
     }
 
     private static Step await(Situation situation, SwitchOver pending, ChangePlan plan, Duration timeout) {
+        Duration waited = Duration.ofNanos(situation.nanoTime() - pending.since());
         return new Step.AwaitSuccessor(
                 pending,
                 plan,
                 poll(
-                        Duration.ofNanos(situation.nanoTime() - pending.since()),
+                        slowingPause(waited, timeout),
+                        waited,
                         timeout,
                         pending.member() + " is not in service after " + Durations.format(timeout)
                                 + " (--switch-timeout): the old member stays registered"));
     }
 
-    private static Step.Poll poll(Duration waited, Duration timeout, String ifOverdue) {
+    private static Duration pause(Duration waited) {
+        return Collections.min(List.of(USUAL_HEALTH_POLL, FIRST_HEALTH_POLL.plus(waited.dividedBy(2))));
+    }
+
+    /** A long wait is polled after a tenth of its length. The timeout is still noticed within the usual interval. */
+    private static Duration slowingPause(Duration waited, Duration timeout) {
+        Duration limit = waited.compareTo(timeout) < 0 ? timeout.minus(waited) : LONGEST_HEALTH_POLL;
+        Duration slow = Collections.min(List.of(waited.dividedBy(10), LONGEST_HEALTH_POLL, limit));
+        return Collections.max(List.of(pause(waited), slow));
+    }
+
+    private static Step.Poll poll(Duration delay, Duration waited, Duration timeout, String ifOverdue) {
         return new Step.Poll(
-                Collections.min(List.of(LONGEST_HEALTH_POLL, FIRST_HEALTH_POLL.plus(waited.dividedBy(2)))),
+                delay,
                 waited.compareTo(timeout) < 0
                         ? Optional.empty()
                         : Optional.of(new RollcallException(ExitCode.TEMPORARY, ifOverdue)));
