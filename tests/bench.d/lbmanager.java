@@ -20,6 +20,7 @@
 //DEPS org.wiremock:wiremock:3.13.3
 //DEPS org.awaitility:awaitility:4.4.1
 //SOURCES ../src/main/java/io/github/rollcall/harness/*.java
+//SOURCES ../src/main/java/io/github/rollcall/harness/aws/*.java
 
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdTransaction;
@@ -33,6 +34,8 @@ import io.github.rollcall.harness.StandInElb;
 import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.tool.TextTable;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,18 +84,21 @@ class LbManagerBench {
     private final Measurements scale = new Measurements();
 
     /**
-     * Runs the parts that {@code ROLLCALL_BENCH_PARTS} names: resync, once and scale by default, or also speed, rest and faults.
+     * Runs the parts that {@code ROLLCALL_BENCH_PARTS} names: resync, load, once and scale by default, or also speed, rest and faults.
      * {@code ROLLCALL_BENCH_KEYS} lists the numbers of keys for scale. The part faults uses plain HTTP.
      */
     public static void main(String... args) throws Exception {
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 5;
-        List<String> parts =
-                BenchParts.selected(System.getenv(), List.of("resync", "once", "scale"), "speed", "rest", "faults");
+        List<String> parts = BenchParts.selected(
+                System.getenv(), List.of("resync", "load", "once", "scale"), "speed", "rest", "faults");
         LbManagerBench bench = new LbManagerBench();
         if (begins("resync", parts)) {
             System.out.printf(
                     "key written to AWS call; 1,000 load balancers of 100 members, --resync 10s%n%s%n",
                     measureResync());
+        }
+        if (begins("load", parts)) {
+            System.out.printf("key written or deleted to AWS call, with the default --aws-rate%n%s%n", measureLoad());
         }
         if (begins("speed", parts)) {
             for (int run = -1; run < runs; run++) {
@@ -297,6 +304,113 @@ class LbManagerBench {
                         puts.commit();
                     });
         }
+    }
+
+    // --- changes beside polls of health
+
+    private static final Duration BETWEEN_KEYS = Duration.ofMillis(200);
+
+    private static TextTable measureLoad() throws Exception {
+        TextTable table = new TextTable("", "changes", "median ms", "p99 ms");
+        addLoad(table, "5 new keys per second, --resync 10s", newKeys());
+        addLoad(table, "a deletion elsewhere, keys replaced in 200 target groups", unrelatedDeletions());
+        return table;
+    }
+
+    private static void addLoad(TextTable table, String row, double[] millis) {
+        Arrays.sort(millis);
+        table.row(
+                row, millis.length, "%.1f".formatted(percentile(millis, 50)), "%.1f".formatted(percentile(millis, 99)));
+    }
+
+    /** Each key is for another classic load balancer, and its member is in service at once. */
+    private static double[] newKeys() throws Exception {
+        try (EtcdServer etcd = EtcdServer.start();
+                StandInElb aws = StandInElb.start()) {
+            populate(aws, etcd, 350);
+            try (Run run = withEtcdctl(ToolRunner.bundled("lbmanager"), aws, etcd)
+                    .args("--resync", "10s")
+                    .start()) {
+                says(run, "lbmanager: ready");
+                double[] millis = new double[350];
+                for (int n = 0; n < millis.length; n++) {
+                    String name = name(n);
+                    long start = System.nanoTime();
+                    etcd.put(key(name, member(1)), "");
+                    aws.await(() -> aws.has(name, member(1)));
+                    millis[n] = seconds(start) * 1_000;
+                    Thread.sleep(BETWEEN_KEYS);
+                }
+                // The first calls of a JVM are slower, and a daemon runs for a long time.
+                return Arrays.copyOfRange(millis, 50, millis.length);
+            }
+        }
+    }
+
+    /**
+     * Replaces the keys of 200 target groups within 40 seconds, with members that stay unhealthy. Meanwhile, and for 40 more seconds, it
+     * deletes a key of another group every 4 seconds. AWS's own limits are off, because it allows only 4 changes per second.
+     */
+    private static double[] unrelatedDeletions() throws Exception {
+        Set<String> others = members(21);
+        try (EtcdServer etcd = EtcdServer.start();
+                EtcdConnection connection = EtcdServer.connect(etcd.url());
+                StrictAws aws = StrictAws.inRealTime().withoutLimits()) {
+            names(200).forEach(name -> aws.targetGroup(name).with(member(0)).failHealthChecks(member(1)));
+            Balancer other = aws.targetGroup("other").with(others.toArray(String[]::new));
+            putAll(
+                    etcd,
+                    Stream.concat(
+                            names(200).stream().map(name -> groupKey(name, member(0))),
+                            others.stream().map(id -> groupKey("other", id))));
+            ToolRunner manager = ToolRunner.bundled("lbmanager")
+                    .aws(aws.url())
+                    .env("ETCDCTL_ENDPOINTS", etcd.url().toString());
+            try (Run run = manager.start()) {
+                says(run, "lbmanager: ready");
+                // lbmanager is ready before it has read all groups, and a key of an unread group costs two more requests.
+                while (aws.calls("DescribeTargetHealth").size() <= 200 && run.isAlive()) {
+                    Thread.sleep(100);
+                }
+                Thread replacing = Thread.ofPlatform().start(() -> replaceKeys(etcd));
+                double[] millis = new double[others.size() - 1];
+                for (int n = 0; n < millis.length; n++) {
+                    Thread.sleep(4_000);
+                    long start = System.nanoTime();
+                    connection
+                            .transaction()
+                            .delete(groupKey("other", member(n)))
+                            .commit();
+                    while (other.state(member(n)).isRegistered() && run.isAlive()) {
+                        Thread.sleep(1);
+                    }
+                    millis[n] = seconds(start) * 1_000;
+                }
+                replacing.join();
+                if (other.registered().size() != 1) {
+                    throw new IllegalStateException("lbmanager has not deregistered the members: " + run);
+                }
+                return millis;
+            }
+        }
+    }
+
+    private static void replaceKeys(EtcdServer etcd) {
+        try (EtcdConnection connection = EtcdServer.connect(etcd.url())) {
+            long start = System.nanoTime();
+            for (int n = 0; n < 200; n++) {
+                connection
+                        .transaction()
+                        .put(groupKey(name(n), member(1)), "")
+                        .delete(groupKey(name(n), member(0)))
+                        .commit();
+                LockSupport.parkNanos(start + BETWEEN_KEYS.toNanos() * (n + 1) - System.nanoTime());
+            }
+        }
+    }
+
+    private static String groupKey(String name, String member) {
+        return "/lbManager/alb/" + Moto.REGION + "/" + name + "/multiple/" + member;
     }
 
     // --- how soon, with how many calls
