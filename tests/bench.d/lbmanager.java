@@ -368,7 +368,8 @@ class LbManagerBench {
                     .env("ETCDCTL_ENDPOINTS", etcd.url().toString());
             try (Run run = manager.start()) {
                 says(run, "lbmanager: ready");
-                // lbmanager is ready before it has read all groups, and a key of an unread group costs two more requests.
+                // lbmanager is ready before it has read all groups, and a key of an unread group costs two more
+                // requests.
                 while (aws.calls("DescribeTargetHealth").size() <= 200 && run.isAlive()) {
                     Thread.sleep(100);
                 }

@@ -84,12 +84,20 @@ class HealthPollTest {
     }
 
     @Test
-    void noPollIsSentDuringAChange() {
-        state.readFinished(state.readStarted(), members("i-1"));
-        assertThat(state.takePolledHealth(now)).isEmpty();
+    void aPollThatBeginsDuringAChangeIsDiscarded() {
         state.changeStarted();
+        HealthPoll.Running poll = startPoll();
+        state.changed(members("i-2"));
 
-        assertThat(state.pollStarted()).isEmpty();
-        assertThat(state.awaitsPoll()).isFalse();
+        assertThat(state.pollFinished(poll, RESPONSE, now)).isFalse();
+    }
+
+    /** A leader that is deposed during a change records no end of that change. */
+    @Test
+    void aChangeOfAnEarlierTermPreventsNoPoll() {
+        state.changeStarted();
+        state.takenOver(Optional.empty());
+
+        assertThat(state.pollFinished(startPoll(), RESPONSE, now)).isTrue();
     }
 }

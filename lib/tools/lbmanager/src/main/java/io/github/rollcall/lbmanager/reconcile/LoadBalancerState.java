@@ -278,14 +278,13 @@ public final class LoadBalancerState {
         return isPollRequested() || poll instanceof HealthPoll.Running;
     }
 
-    /** Returns the poll to send, if one is requested. While the members are unknown or changing, a later step requests it again. */
+    /** Returns the poll to send, if one is requested. While the members are unknown, a later step requests it again. */
     synchronized Optional<HealthPoll.Running> pollStarted() {
         if (!isPollRequested()) {
             return Optional.empty();
         }
         Optional<HealthPoll.Running> running = observation
                 .known()
-                .filter(_ -> !isChanging)
                 .map(known -> new HealthPoll.Running(++lastTicket, known.members(), recentlyDeregistered()));
         poll = running.isPresent() ? running.get() : new HealthPoll.None();
         return running;
