@@ -112,7 +112,8 @@ class CatalogTest {
     @Test
     void everyBenchmarkCompiles() throws IOException {
         try (Stream<Path> files = Files.list(ROOT.resolve("tests/bench.d"))) {
-            List<Path> benches = files.toList();
+            List<Path> benches =
+                    files.filter(file -> file.toString().endsWith(".java")).toList();
             for (Path bench : benches) {
                 assertThat(directives(bench, "DEPS"))
                         .as("%s", bench)

@@ -20,16 +20,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 
-/** Sends 30 requests per second to a loopback port, without waiting for responses. A tenth of them take 2 seconds. */
+/** Sends requests to a loopback port at a constant rate, without waiting for responses. A tenth of them take 2 seconds. */
 final class Requests implements AutoCloseable {
     static final int PER_SECOND = 30;
 
     private static final Duration SLOW = Duration.ofSeconds(2);
 
-    /** The requests of 15 minutes. A scene that needs more has hung. */
+    /** This is enough for 15 minutes at the usual rate. A scene that needs more requests has hung. */
     private static final int MOST = 15 * 60 * PER_SECOND;
 
     private final int port;
+    private final int perSecond;
     private final Random random = new Random(1);
     private final List<Future<Boolean>> sent = new ArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -38,15 +39,20 @@ final class Requests implements AutoCloseable {
     private final AtomicLong longestLagNanos = new AtomicLong();
 
     Requests(int port) {
+        this(port, PER_SECOND);
+    }
+
+    Requests(int port, int perSecond) {
         this.port = port;
-        var _ = timer.scheduleAtFixedRate(this::sendNext, 0, 1_000_000 / PER_SECOND, TimeUnit.MICROSECONDS);
+        this.perSecond = perSecond;
+        var _ = timer.scheduleAtFixedRate(this::sendNext, 0, 1_000_000 / perSecond, TimeUnit.MICROSECONDS);
     }
 
     private synchronized void sendNext() {
         if (sent.size() < MOST) {
             // If exactly every tenth request were slow, round robin would send all slow requests to one host.
             Duration work = random.nextInt(10) == 0 ? SLOW : Duration.ZERO;
-            long due = start + TimeUnit.SECONDS.toNanos(sent.size()) / PER_SECOND;
+            long due = start + TimeUnit.SECONDS.toNanos(sent.size()) / perSecond;
             sent.add(threads.submit(() -> {
                 longestLagNanos.accumulateAndGet(System.nanoTime() - due, Math::max);
                 return succeeds(port, work);
@@ -102,7 +108,7 @@ final class Requests implements AutoCloseable {
         for (Future<Boolean> request : sent) {
             successes.add(request.get());
         }
-        return Losses.of(successes, PER_SECOND);
+        return Losses.of(successes, perSecond);
     }
 
     @Override

@@ -15,13 +15,15 @@ import java.util.stream.Collectors;
  */
 public final class WebFleet {
     private static final String GROUP = "web";
-    private static final Duration READ_LAG = Duration.ofSeconds(2);
+
+    /** The age of the state that a read of AWS shows. */
+    public static final Duration READ_LAG = Duration.ofSeconds(2);
 
     /** HAProxy removes a new server after one failed check, so each server must pass a check before the scene. */
-    private static final Duration BEFORE = Haproxy.CHECK_INTERVAL.plusSeconds(1);
+    static final Duration BEFORE = Haproxy.CHECK_INTERVAL.plusSeconds(1);
 
     /** Requests continue until the health checks have removed a host that has shut down. */
-    private static final Duration AFTER = Haproxy.CHECK_INTERVAL.multipliedBy(2).plusSeconds(1);
+    static final Duration AFTER = Haproxy.CHECK_INTERVAL.multipliedBy(2).plusSeconds(1);
 
     /**
      * The result of a scene.
