@@ -50,8 +50,17 @@ public record ChildProcess(Process process, boolean ownGroup) {
      * @param variables changes the variables that the command would inherit
      */
     public static ChildProcess start(List<String> command, Consumer<Map<String, String>> variables) {
+        return startWith(command, builder -> variables.accept(builder.environment()));
+    }
+
+    /**
+     * Starts the command as {@link #start(List)} does.
+     *
+     * @param changes changes the variables or the streams that the command would inherit
+     */
+    public static ChildProcess startWith(List<String> command, Consumer<ProcessBuilder> changes) {
         ProcessBuilder builder = builder(Redirect.INHERIT);
-        variables.accept(builder.environment());
+        changes.accept(builder);
         return start(command, builder, false);
     }
 

@@ -40,6 +40,15 @@ public record SearchPath(String value) {
         }
     }
 
+    /** Returns true if a name is known to lead to no executable file. Java cannot look into a folder that the locale cannot name. */
+    public boolean lacksProgram(String name) {
+        try {
+            return candidates(name).stream().noneMatch(SearchPath::isExecutable);
+        } catch (InvalidPathException e) {
+            return false;
+        }
+    }
+
     public static boolean isExecutable(Path file) {
         return Files.isRegularFile(file) && Files.isExecutable(file);
     }

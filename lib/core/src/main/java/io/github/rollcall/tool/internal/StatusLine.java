@@ -3,19 +3,27 @@ package io.github.rollcall.tool.internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** The last line of a terminal, which is overwritten in place. It uses no escape sequences, so any terminal can show it. Thread-safe. */
+/** The last line of a terminal, which is overwritten in place. A single line uses no escape sequences, so any terminal can show it. Thread-safe. */
 @NullMarked
 public final class StatusLine {
     /** The line of standard error. Every log line passes through it. */
     public static final StatusLine STDERR = new StatusLine(text -> System.err.print(text));
 
+    private static final String NO_WRAP = "\033[?7l";
+    private static final String WRAP = "\033[?7h";
+    private static final String ERASE_LINE = "\033[K";
+    private static final String ERASE_BELOW = "\033[J";
+
     private static volatile boolean isAllowed;
 
     private final Consumer<String> terminal;
     private int width;
+    private int height;
 
     /** Creates a line that is not shown yet. */
     public StatusLine(Consumer<String> terminal) {
@@ -47,6 +55,22 @@ public final class StatusLine {
         LogQueue.OF_PROCESS.submit(text.length(), () -> overwrite(text));
     }
 
+    /** Replaces the line with several. The terminal cuts each at its edge, so that their number is known. */
+    public void show(List<String> lines) {
+        LogQueue.OF_PROCESS.submit(lines.stream().mapToInt(String::length).sum(), () -> overwrite(lines));
+    }
+
+    /** Erases the line, and runs an action that writes whole lines to the terminal. Unlike a log line, these are never dropped. */
+    public synchronized void above(Runnable write) {
+        clear();
+        write.run();
+    }
+
+    /** Waits briefly until the earlier log lines and changes of the line have been written. */
+    public void flush() {
+        LogQueue.OF_PROCESS.flush(Duration.ofSeconds(1));
+    }
+
     /** Erases the line if it is shown. */
     public void erase() {
         LogQueue.OF_PROCESS.submit(1, this::clear);
@@ -62,7 +86,20 @@ public final class StatusLine {
         width = text.length();
     }
 
+    private synchronized void overwrite(List<String> lines) {
+        terminal.accept(toFirstLine() + NO_WRAP + String.join(ERASE_LINE + "\n", lines) + ERASE_BELOW + WRAP);
+        height = lines.size();
+    }
+
+    private String toFirstLine() {
+        return height > 1 ? "\r\033[" + (height - 1) + "A" : "\r";
+    }
+
     private synchronized void clear() {
+        if (height > 0) {
+            terminal.accept(toFirstLine() + ERASE_BELOW);
+            height = 0;
+        }
         if (width > 0) {
             terminal.accept("\r" + " ".repeat(width) + "\r");
             width = 0;
