@@ -7,12 +7,16 @@
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.command.change.ChangeOptions;
+import io.github.rollcall.command.change.CommandInput;
 import io.github.rollcall.command.change.FleetCommands;
+import io.github.rollcall.command.change.JobStoreOptions;
+import io.github.rollcall.command.change.RollOptions;
 import io.github.rollcall.command.status.FleetStatus;
 import io.github.rollcall.command.status.FleetStatus.Format;
 import io.github.rollcall.command.status.StatusOptions;
 import io.github.rollcall.tool.Tool;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,7 +58,13 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalanci
             "  rollcall roll tg/web -- ssh {ip} sudo ./deploy"
         })
 class RollcallCommand extends Tool {
+    private static final String HOST = "An instance ID or ARN, a private address or DNS name, or a Name tag.";
+
+    /** A command that runs inside another program must not read that program's input. */
+    private static Supplier<CommandInput> input = CommandInput::empty;
+
     public static void main(String... args) {
+        input = CommandInput::ofProcess;
         AwsClients.prepare(ElasticLoadBalancingV2Client::builder);
         Tool.main(new RollcallCommand(), args);
     }
@@ -121,20 +131,20 @@ class RollcallCommand extends Tool {
 
     @Command(
             name = "take-out",
-            header = "Drains a host from every load balancer, and keeps it out until put-back.",
-            description = "%nIt writes a cordon into the instance's tags, which colleagues and Rollcall's tools obey.",
+            header = "Drains hosts from every load balancer, and keeps them out until put-back.",
+            description = "%nIt writes a cordon into each instance's tags, which colleagues and Rollcall's tools obey.",
             exitCodeList = {
-                "0:the host is cordoned and drained",
+                "0:every host is cordoned and drained",
                 "64:invalid option",
                 "69, 77:AWS is unreachable; access denied",
                 "70:internal error",
-                "75:it is the last healthy member, or the drain failed and was undone",
+                "75:no healthy member would remain, or the drain failed and was undone",
                 "78:HOST is unknown or ambiguous, or cannot be cordoned"
             },
             footer = "  rollcall take-out web-3 --reason \"bad disk\"")
     static class TakeOut extends Change {
-        @Parameters(paramLabel = "HOST", description = "An instance ID, a private address or a Name tag.")
-        private String host = "";
+        @Parameters(paramLabel = "HOST", arity = "1..*", description = HOST)
+        private List<String> hosts = List.of();
 
         @Option(names = "--reason", paramLabel = "TEXT", description = "Why the host is out. Colleagues see it.")
         private String reason = "";
@@ -142,50 +152,56 @@ class RollcallCommand extends Tool {
         @Option(names = "--accept-outage", description = "Also take out the last healthy member of a load balancer.")
         private boolean acceptsOutage;
 
+        @Mixin
+        private final JobStoreOptions store = new JobStoreOptions();
+
         @Override
         public Integer call() {
-            return commands().takeOut(host, reason, acceptsOutage);
+            return commands().takeOut(hosts, reason, acceptsOutage, store);
         }
     }
 
     @Command(
             name = "put-back",
-            header = "Ends the cordons of a host, and waits until it is in service.",
+            header = "Ends the cordons of hosts, and waits until they are in service.",
             exitCodeList = {
-                "0:the host is back, or had no cordon",
+                "0:every host is back, or had no cordon",
                 "64:invalid option",
                 "69, 77:AWS is unreachable; access denied",
                 "70:internal error",
-                "75:it is not in service in time, or a running script has cordoned it",
+                "75:a host is not in service in time, is stopped, has missed a roll, or is in use by a script",
                 "78:HOST is unknown or ambiguous"
             },
             footer = "  rollcall put-back web-3")
     static class PutBack extends Change {
-        @Parameters(paramLabel = "HOST", description = "An instance ID, a private address or a Name tag.")
-        private String host = "";
+        @Parameters(paramLabel = "HOST", arity = "1..*", description = HOST)
+        private List<String> hosts = List.of();
+
+        @Option(names = "--accept-missed-roll", description = "Also put back a host that a roll has skipped.")
+        private boolean acceptsMissedRoll;
 
         @Override
         public Integer call() {
-            return commands().putBack(host);
+            return commands().putBack(hosts, acceptsMissedRoll);
         }
     }
 
     @Command(
             name = "roll",
             customSynopsis = "rollcall roll [OPTIONS] FLEET -- COMMAND...",
-            header = "Runs a command for one host at a time, while that host is drained.",
+            header = "Runs a command for each host of a fleet, while that host is drained.",
             description =
-                    "%nIt stops at the first command that fails, and leaves that host out. The next roll, from any computer,"
+                    "%nIt stops if a command fails, or if a finished host becomes unhealthy. The next roll, from any computer,"
                             + " starts with that host. It skips a host that somebody has taken out.",
             exitCodeList = {
-                "0:every host that is still registered has had the command",
+                "0:every selected host that serves has had the command, and is healthy",
                 "64:invalid option",
                 "69, 77:AWS is unreachable; access denied",
                 "70:internal error",
                 "75:the command failed, a host is not healthy, or another roll is running",
-                "78:FLEET is unknown, ambiguous or empty"
+                "78:FLEET or HOST is unknown or ambiguous, or a host needs --ready"
             },
-            footer = "  rollcall roll tg/web -- ssh {ip} sudo ./deploy")
+            footer = "  rollcall roll tg/web --parallel 25%% -- ssh {ip} sudo ./deploy")
     static class Roll extends Change {
         @Parameters(index = "0", paramLabel = "FLEET", description = "NAME, elb/NAME, tg/NAME[:PORT] or asg/NAME.")
         private String fleet = "";
@@ -198,6 +214,12 @@ class RollcallCommand extends Tool {
                         "The command, without a shell. {} is the member's ID or address, and {ip} its private address.")
         private List<String> command = List.of();
 
+        @Mixin
+        private final RollOptions options = new RollOptions();
+
+        @Mixin
+        private final JobStoreOptions store = new JobStoreOptions();
+
         @Override
         public Integer call() {
             List<String> words = spec.commandLine().getParseResult().originalArgs();
@@ -205,7 +227,7 @@ class RollcallCommand extends Tool {
                 // An option among the command's words would have been taken as an option of the roll.
                 throw usage("put -- before COMMAND, and the options of roll before that");
             }
-            return commands().roll(fleet, command);
+            return commands().roll(fleet, command, options, store, input);
         }
     }
 }

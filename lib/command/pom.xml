@@ -17,7 +17,19 @@
   <dependencies>
     <dependency>
       <groupId>io.github.rollcall</groupId>
-      <artifactId>rollcall-scripting</artifactId>
+      <artifactId>rollcall-maintenance</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.rollcall</groupId>
+      <artifactId>rollcall-lbmanager</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.rollcall</groupId>
+      <artifactId>rollcall-clustercron</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.rollcall</groupId>
+      <artifactId>rollcall-etcd-aws-cluster</artifactId>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

@@ -63,7 +63,7 @@ class ModulesTest {
         "LbManager, lbmanager, core aws loadbalancer etcd membership",
         "EtcdPresence, etcd-presence, core aws loadbalancer etcd membership",
         "EtcdAwsCluster, etcd-aws-cluster, core aws etcd",
-        "RollcallCommand, command, core aws loadbalancer etcd membership maintenance scripting lbmanager clustercron etcd-aws-cluster",
+        "RollcallCommand, command, core aws loadbalancer etcd membership maintenance lbmanager clustercron etcd-aws-cluster",
         "Install, install, core"
     })
     void aToolGetsItsOwnModuleAndNoOtherTool(String script, String module, String shared) throws IOException {

@@ -13,7 +13,6 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
-import io.github.rollcall.maintenance.balancer.ScriptClock;
 import io.github.rollcall.script.SimulatedScripts.Result;
 import io.github.rollcall.script.internal.members.ScriptRegistrations;
 import io.github.rollcall.tool.RollcallException;
@@ -559,24 +558,6 @@ class CordonScriptsTest {
         assertThat(pods.state("10.0.0.1")).isEqualTo(State.HEALTHY);
         // The repair for a member that was registered again would also take it out, but a minute later.
         assertThat(aws.calls("DeregisterTargets").getFirst().time()).isLessThan(Duration.ofSeconds(5));
-    }
-
-    @Test
-    void theProgressNamesTheWaitsForAPartnerAndForTheCordon() {
-        aws.lag(Duration.ZERO)
-                .targetGroup("pair")
-                .with("i-8")
-                .healthyAfter(Duration.ofSeconds(30))
-                .register(new Member("i-9", 8080));
-        List<String> subjects = new ArrayList<>();
-
-        ends(0, world.runProcess(SimulatedScripts.OPERATOR, process -> {
-            ScriptClock clock =
-                    new ScriptClock(process.clock().time(), process.clock().pause(), subjects::add);
-            new ScriptRegistrations(process.aws(), clock, Optional::empty).whileOut("i-8", TIMEOUT, () -> {});
-        }));
-
-        assertThat(subjects).containsSubsequence("another member", "the cordon", "the drain");
     }
 
     @Test

@@ -139,8 +139,7 @@ class EverydayMethodsTest {
                 rc.putBack(List.of(member), TIMEOUT);
             }
         });
-        assertThat(world.roll("tg/api", TIMEOUT, patched::add).err())
-                .contains("skipped, because it is out (cordoned by");
+        assertThat(world.roll("tg/api", TIMEOUT, patched::add).err()).contains("skipped, because it is cordoned by");
 
         assertThat(patched).containsExactly("i-1", "i-2", "i-3", "i-2", "i-3");
         assertThat(api.registered()).map(Member::id).containsExactlyInAnyOrder("i-2", "i-3");

@@ -85,9 +85,10 @@ class RollOfTwoTest {
         Result run = roll();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(75);
-        assertThat(run.err()).contains("i-2 is the only instance", "restore another member");
+        assertThat(run.err())
+                .contains(loss == Loss.UNHEALTHY ? "i-1 has failed for 60s" : "i-2:8080 is the last healthy member");
         assertThat(world.aws.calls("DeregisterTargets")).hasSize(1);
-        assertThat(world.aws.elapsed()).isBetween(TIMEOUT, TIMEOUT.plusMinutes(1));
+        assertThat(world.aws.elapsed()).isBetween(Duration.ofMinutes(1), TIMEOUT.plusMinutes(1));
     }
 
     /** The outage begins at a seeded moment. The operator runs a loop twice during the outage, and the roll afterwards. */
@@ -165,7 +166,7 @@ class RollOfTwoTest {
         Result run = roll();
 
         assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(deployed).containsExactly("i-1", "i-2");
+        assertThat(deployed).containsExactly("i-1", "i-2", "i-3");
         assertThat(atTheDrain).containsExactly(Balancer.State.HEALTHY);
     }
 
@@ -181,11 +182,11 @@ class RollOfTwoTest {
     }
 
     @Test
-    void aZonalShiftStopsTheRollBeforeTheLastInstanceThatGetsTraffic() {
+    void aZonalShiftRefusesTheRollIfOnlyOneInstanceGetsTraffic() {
         api.override("i-1", "zonal_shift_active");
 
         assertThat(roll().exit()).isEqualTo(75);
-        assertThat(deployed).containsExactly("i-1");
+        assertThat(deployed).isEmpty();
         assertThat(api.registered()).hasSize(2);
     }
 

@@ -3,6 +3,7 @@ package io.github.rollcall.script;
 import static io.github.rollcall.script.SimulatedScripts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.command.change.SimulatedRoll;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.Balancer.State;
 import io.github.rollcall.loadbalancer.Member;
@@ -138,14 +139,16 @@ class SafeDefaultsTest {
     }
 
     @Test
-    void theRollDrainsTheSameServerInOtherLoadBalancers() {
+    void aRollThatKeepsOthersDrainsTheSameServerInOtherLoadBalancers() {
         Balancer api = quick(world.aws.targetGroup("api").with("i-1", "i-2"));
         Balancer classic = quick(world.aws.classic("old").with("i-1", "i-2"));
         Member other = new Member("i-1", 9090);
         Balancer admin = quick(world.aws.targetGroup("admin").register(other));
         List<State> during = new ArrayList<>();
 
-        Result result = roll("web", id -> during.addAll(List.of(api.state(id), classic.state(id))));
+        Result result = new SimulatedRoll(world)
+                .command(id -> during.addAll(List.of(api.state(id), classic.state(id))))
+                .run("tg/web", "--keep-others");
 
         assertThat(result.exit()).as(result.err()).isZero();
         assertThat(during).hasSize(4).containsOnly(State.ABSENT);

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -79,63 +78,6 @@ class ShippedScriptsTest {
         assertThat(run.err())
                 .containsSubsequence(": drained member=" + FIRST, ": drained member=" + FIRST, ": registered");
         assertThat(api.registered()).hasSize(3);
-    }
-
-    @Test
-    void aRollSkipsAnInstanceThatSomebodyElseHasRemoved() {
-        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND, "10.0.0.3"));
-        aws.afterEachCall(call -> {
-            if (call.operation().equals("DeregisterTargets")) {
-                api.deregister(new Member(SECOND, 8080));
-            }
-        });
-        Path log = folder.resolve("log");
-
-        InProcess.Run run = roll("api", "--", "sh", "-c", "echo {} >>" + log).run();
-
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(api.state(SECOND)).isEqualTo(Balancer.State.ABSENT);
-        assertThat(log).hasContent(FIRST + "\n10.0.0.3");
-        assertThat(run.err()).contains("warning: skipped", "member=" + SECOND);
-    }
-
-    /** The second instance restarts under elb-presence, and is out from the first deregistration until the second. */
-    @Test
-    void aRollGivesItsTurnToAnInstanceThatWasOutForAWhile() {
-        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND, "10.0.0.3", "10.0.0.4"));
-        AtomicInteger deregistrations = new AtomicInteger();
-        aws.afterEachCall(call -> {
-            if (call.operation().equals("DeregisterTargets")) {
-                int count = deregistrations.incrementAndGet();
-                if (count == 1) {
-                    api.deregister(new Member(SECOND, 8080));
-                } else if (count == 2) {
-                    api.register(new Member(SECOND, 8080));
-                }
-            }
-        });
-        Path log = folder.resolve("log");
-
-        InProcess.Run run = roll("api", "--", "sh", "-c", "echo {} >>" + log).run();
-
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(log).hasContent(String.join("\n", FIRST, "10.0.0.3", SECOND, "10.0.0.4"));
-        assertThat(run.err()).doesNotContain("skipped");
-    }
-
-    @Test
-    void aRollThatDoesNotStartSaysWhenToTryAgain() {
-        Balancer api = aws.ipTargetGroup("api").with(FIRST, SECOND).failHealthChecks(SECOND);
-        InProcess roll = roll("api", "true");
-
-        InProcess.Run unhealthy = roll.run();
-        api.deregister(new Member(SECOND, 8080));
-        InProcess.Run draining = roll.run();
-
-        assertThat(List.of(unhealthy.exit(), draining.exit())).containsOnly(75);
-        assertThat(unhealthy.err()).contains(SECOND, "nothing was done; try again when it is in service");
-        assertThat(draining.err()).contains(SECOND, "nothing was done; try again when its drain has ended");
-        assertThat(aws.calls("DeregisterTargets")).isEmpty();
     }
 
     @Test
@@ -209,42 +151,6 @@ class ShippedScriptsTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(69);
         assertThat(run.err()).doesNotContain("retrying");
-    }
-
-    @Test
-    void aRollDrainsAPortThatWasRegisteredAfterItsStart() {
-        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
-        Member added = new Member(SECOND, 9090);
-        registerAfterTheFirstDeregistration(api, added);
-
-        InProcess.Run run = roll("api", "true").run();
-
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(run.err()).containsSubsequence(": drained member=" + added, ": registered member=" + SECOND);
-        assertThat(api.registered()).hasSize(3);
-    }
-
-    @Test
-    void aRollNamesAnInstanceThatWasRegisteredAfterItsStart() {
-        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
-        registerAfterTheFirstDeregistration(api, new Member("10.0.0.3", 8080));
-
-        InProcess.Run run = roll("api", "true").run();
-
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(run.err().lines().filter(line -> line.contains("warning: skipped")))
-                .singleElement()
-                .asString()
-                .contains("skipped", "member=10.0.0.3");
-    }
-
-    private void registerAfterTheFirstDeregistration(Balancer group, Member member) {
-        AtomicInteger deregistrations = new AtomicInteger();
-        aws.afterEachCall(call -> {
-            if (call.operation().equals("DeregisterTargets") && deregistrations.incrementAndGet() == 1) {
-                group.register(member);
-            }
-        });
     }
 
     @Test

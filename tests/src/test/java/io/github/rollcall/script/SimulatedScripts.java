@@ -3,8 +3,7 @@ package io.github.rollcall.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.command.change.FleetRoll;
-import io.github.rollcall.command.change.WaitProgress;
+import io.github.rollcall.command.change.SimulatedRoll;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.StrictAws;
@@ -93,15 +92,7 @@ public final class SimulatedScripts implements AutoCloseable {
     }
 
     public Result rollAs(String owner, String fleet, Duration timeout, Consumer<String> deploy) {
-        return runProcess(
-                owner,
-                process -> new FleetRoll(
-                                registrations(process),
-                                new WaitProgress(process.clock(), Optional.empty()),
-                                fleet,
-                                timeout,
-                                entryPoint(process)::instances)
-                        .run((id, _) -> () -> deploy.accept(id)));
+        return new SimulatedRoll(this).as(owner).command(deploy).run(fleet, "--timeout=" + timeout.toSeconds());
     }
 
     public Result runProcess(String owner, Consumer<RunContext> main) {

@@ -15,7 +15,6 @@ import io.github.rollcall.script.internal.ScriptOptions;
 import io.github.rollcall.script.internal.members.ScriptRegistrations;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
-import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
 import io.github.rollcall.tool.internal.LogQueue;
 import io.github.rollcall.tool.internal.UncaughtFailures;
@@ -203,7 +202,7 @@ public final class Rollcall implements AutoCloseable {
      *     target group
      */
     public void takeOut(String instance, String reason) {
-        clients.registrations().takeOut(clients.registrations().host(instance, WAIT), reason, false, WAIT);
+        clients.registrations().takeOut(instance, reason, WAIT);
     }
 
     /**
@@ -240,12 +239,12 @@ public final class Rollcall implements AutoCloseable {
 
     /**
      * Ends the cordons of an instance, whoever wrote them, and registers their members. It waits for at most 10 minutes until those that
-     * were healthy are in service.
+     * were healthy are in service. It warns if the instance has missed a roll.
      *
      * @throws RollcallException with 75 if a script that is still running has cordoned the instance; with 78 if it does not exist
      */
     public void putBack(String instance) {
-        var _ = clients.registrations().putBack(clients.registrations().host(instance, WAIT), WAIT);
+        clients.registrations().putBack(instance, WAIT);
     }
 
     /**

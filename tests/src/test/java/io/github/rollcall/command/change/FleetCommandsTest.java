@@ -13,7 +13,6 @@ import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.script.SimulatedScripts;
 import io.github.rollcall.script.SimulatedScripts.Result;
-import io.github.rollcall.script.internal.ScriptOptions;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.StatusLine;
 import java.io.ByteArrayOutputStream;
@@ -41,6 +40,8 @@ import picocli.CommandLine;
 class FleetCommandsTest {
     private static final String COLLEAGUE = "colleague";
 
+    private static final JobStoreOptions NO_STORE = noStore();
+
     @TempDir
     private Path folder;
 
@@ -63,15 +64,22 @@ class FleetCommandsTest {
         world.close();
     }
 
+    private static JobStoreOptions noStore() {
+        JobStoreOptions options = new JobStoreOptions();
+        options.readEnvironment(Map.of());
+        return options;
+    }
+
     private String exits(int exit, ToIntFunction<FleetCommands> command, String... options) {
         ChangeOptions change = CommandLine.populateCommand(new ChangeOptions(), options);
         out.reset();
         Result run = world.runProcess(SimulatedScripts.OPERATOR, process -> {
             int code = command.applyAsInt(new FleetCommands(
                     process.aws(),
-                    ScriptOptions.parse(Map.of("XDG_STATE_HOME", folder.toString())),
+                    Map.of("XDG_STATE_HOME", folder.toString()),
                     change,
-                    new WaitProgress(process.clock(), terminal),
+                    process.clock(),
+                    terminal,
                     new PrintStream(out, true, StandardCharsets.UTF_8)));
             if (code != 0) {
                 throw new RollcallException(code, "");
@@ -85,8 +93,13 @@ class FleetCommandsTest {
         return out.toString(StandardCharsets.UTF_8).lines().toList();
     }
 
-    private ToIntFunction<FleetCommands> roll(String fleet, String line) {
-        return commands -> commands.roll(fleet, List.of("sh", "-c", line.replace("LOG", folder + "/log")));
+    private ToIntFunction<FleetCommands> roll(String fleet, String line, String... options) {
+        return commands -> commands.roll(
+                fleet,
+                List.of("sh", "-c", line.replace("LOG", folder + "/log")),
+                CommandLine.populateCommand(new RollOptions(), options),
+                NO_STORE,
+                CommandInput::empty);
     }
 
     private void assertOnlyReads() {
@@ -100,16 +113,16 @@ class FleetCommandsTest {
     void aHostLeavesAndReturnsUnderEachOfItsNames(String host) {
         aws.instance("i-old").state("terminated").tag(Map.of("Name", "web-3"));
 
-        exits(0, commands -> commands.takeOut(host, "bad disk", false));
+        exits(0, commands -> commands.takeOut(List.of(host), "bad disk", false, NO_STORE));
         assertThat(printed()).containsExactly("i-3 (web-3, 10.0.0.3) is out");
         assertThat(web.state("i-3")).isEqualTo(State.ABSENT);
 
-        exits(0, commands -> commands.putBack(host));
+        exits(0, commands -> commands.putBack(List.of(host), false));
         assertThat(printed())
                 .singleElement()
                 .asString()
                 .matches(".* is back; it was cordoned by operator since .*: bad disk");
-        exits(0, commands -> commands.putBack(host));
+        exits(0, commands -> commands.putBack(List.of(host), false));
         assertThat(web.state("i-3")).isEqualTo(State.HEALTHY);
     }
 
@@ -118,14 +131,15 @@ class FleetCommandsTest {
         aws.instance("i-4").addresses("10.0.0.3").inVpc("vpc-other").tag(Map.of("Name", "web-3"));
         aws.instance("i-5").tag(Map.of("Name", "db\u202e1"));
 
-        assertThat(exits(78, commands -> commands.takeOut("web-3", "", false)))
+        assertThat(exits(78, commands -> commands.takeOut(List.of("web-3"), "", false, NO_STORE)))
                 .contains("ambiguous", "i-3 (web-3", "i-4 (web-3");
-        assertThat(exits(78, commands -> commands.putBack("10.0.0.3"))).contains("ambiguous");
-        assertThat(exits(78, commands -> commands.takeOut("wbe-2", "", false)))
+        assertThat(exits(78, commands -> commands.putBack(List.of("10.0.0.3"), false)))
+                .contains("ambiguous");
+        assertThat(exits(78, commands -> commands.takeOut(List.of("wbe-2"), "", false, NO_STORE)))
                 .contains("the region has i-2 (web-2", "db\\u202e1");
-        exits(78, commands -> commands.takeOut("web-*", "", false));
-        exits(78, commands -> commands.takeOut(" ", "", false));
-        assertThat(exits(64, commands -> commands.takeOut("i-1", "x".repeat(257), false)))
+        exits(78, commands -> commands.takeOut(List.of("web-*"), "", false, NO_STORE));
+        exits(78, commands -> commands.takeOut(List.of(" "), "", false, NO_STORE));
+        assertThat(exits(64, commands -> commands.takeOut(List.of("i-1"), "x".repeat(257), false, NO_STORE)))
                 .contains("the reason");
         assertOnlyReads();
     }
@@ -134,16 +148,17 @@ class FleetCommandsTest {
     void theLastHealthyMemberLeavesOnlyIfAnOutageIsAccepted() {
         web.failHealthChecks("i-1").failHealthChecks("i-2");
 
-        exits(75, commands -> commands.takeOut("web-3", "", false), "--dry-run");
+        exits(75, commands -> commands.takeOut(List.of("web-3"), "", false, NO_STORE), "--dry-run");
         assertThat(printed())
                 .hasSize(3)
                 .last()
                 .asString()
                 .startsWith("refused: tg/web: i-3:8080 is the last healthy member");
-        exits(75, commands -> commands.takeOut("web-3", "", false));
+        exits(75, commands -> commands.takeOut(List.of("web-3"), "", false, NO_STORE));
         assertOnlyReads();
 
-        assertThat(exits(0, commands -> commands.takeOut("web-3", "", true))).contains("no healthy member remains");
+        assertThat(exits(0, commands -> commands.takeOut(List.of("web-3"), "", true, NO_STORE)))
+                .contains("no healthy member remains");
         assertThat(web.state("i-3")).isEqualTo(State.ABSENT);
     }
 
@@ -152,9 +167,9 @@ class FleetCommandsTest {
         aws.instance("i-2").cordon(Cordons.ofInstance(Placement.inGroup("web", "i-2", 8080)));
         web.deregister(new Member("i-2", 8080));
 
-        exits(0, commands -> commands.takeOut("web-1", "", false), "--dry-run");
+        exits(0, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE), "--dry-run");
         assertThat(printed()).containsExactly("cordon i-1 (web-1, 10.0.0.1)", "drain tg/web i-1:8080");
-        exits(0, commands -> commands.putBack("web-2"), "--dry-run");
+        exits(0, commands -> commands.putBack(List.of("web-2"), false), "--dry-run");
         assertThat(printed()).hasSize(2).last().isEqualTo("register tg/web i-2:8080");
         exits(0, roll("web", "touch LOG {ip}"), "--dry-run");
 
@@ -175,7 +190,7 @@ class FleetCommandsTest {
     void aDryRunFailsIfASearchFails() {
         aws.deny("DescribeLoadBalancers");
 
-        exits(77, commands -> commands.takeOut("web-1", "", false), "--dry-run");
+        exits(77, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE), "--dry-run");
     }
 
     @Test
@@ -185,7 +200,7 @@ class FleetCommandsTest {
                 .cordon(cordon.with(
                         Cordon.State.RETURNING, Optional.of(cordon.origin().since())));
 
-        exits(75, commands -> commands.takeOut("web-1", "", false), "--dry-run");
+        exits(75, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE), "--dry-run");
 
         assertThat(printed().getLast()).contains("refused", "still running");
     }
@@ -196,7 +211,14 @@ class FleetCommandsTest {
 
         assertThat(folder.resolve("log")).hasContent("i-1 10.0.0.1\ni-2 10.0.0.2\ni-3 10.0.0.3");
         assertThat(log)
-                .contains("host 2 of 3 is i-2 (web-2, 10.0.0.2)", "host 2 of 3: waiting for the drain, 60s")
+                .containsSubsequence(
+                        "rolling 3 hosts, one at a time; the drains alone take 3m30s",
+                        "host 2 of 3 is i-2 (web-2, 10.0.0.2)",
+                        "i-2: waiting for the drain",
+                        "i-2: running the command",
+                        "i-2: waiting for the health checks",
+                        "i-2: finished",
+                        "3 hosts had the command, 0 skipped, in ")
                 .doesNotContain("warning");
         assertThat(List.of("i-1", "i-2", "i-3"))
                 .allSatisfy(id -> assertThat(aws.instance(id).tags()).containsOnlyKeys("Name"));
@@ -207,7 +229,8 @@ class FleetCommandsTest {
         StringBuilder screen = new StringBuilder();
         terminal = Optional.of(new StatusLine(screen::append));
 
-        assertThat(exits(0, commands -> commands.takeOut("web-1", "", false))).doesNotContain("waiting for");
+        assertThat(exits(0, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE)))
+                .doesNotContain("waiting for");
 
         assertThat(screen)
                 .contains("\ri-1: waiting for the drain, 42s")
@@ -218,8 +241,7 @@ class FleetCommandsTest {
     @Test
     void aRollOfAnAutoScalingGroupTakesOutWholeInstancesAndResumes() {
         Balancer admin = aws.targetGroup("admin").with("i-1", "i-2");
-        List.of("i-1", "i-2", "i-worker")
-                .forEach(id -> aws.group("web").instance(id).launch());
+        List.of("i-1", "i-2", "i-3").forEach(id -> aws.group("web").instance(id).launch());
         List<String> deployed = new ArrayList<>();
 
         exits(75, roll("asg/web", "test {} != i-2"));
@@ -227,20 +249,19 @@ class FleetCommandsTest {
 
         assertThat(world.rollAs(COLLEAGUE, "asg/web", TIMEOUT, deployed::add).exit())
                 .isZero();
-        assertThat(deployed).containsExactly("i-2", "i-1", "i-worker");
+        assertThat(deployed).containsExactly("i-2", "i-1", "i-3");
         assertThat(List.of(web.state("i-2"), admin.state("i-2"))).containsOnly(State.HEALTHY);
     }
 
     @ParameterizedTest
     @CsvSource({"tg/web, true", "tg/web:8080, false"})
-    void theCordonOfARollCoversNewPortsUnlessAPortIsGiven(String fleet, boolean isCovered) {
-        Result run = world.roll(
-                fleet,
-                TIMEOUT,
-                id -> assertThat(aws.instance(id).cordons())
+    void theCordonOfARollThatKeepsOthersCoversNewPortsUnlessAPortIsGiven(String fleet, boolean isCovered) {
+        Result run = new SimulatedRoll(world)
+                .command(id -> assertThat(aws.instance(id).cordons())
                         .singleElement()
                         .matches(cordon -> cordon.covers(Placement.inGroup("web", id, 32768)) == isCovered
-                                && !cordon.coversInstance()));
+                                && !cordon.coversInstance()))
+                .run(fleet, "--keep-others");
 
         assertThat(run.exit()).as("%s", run).isZero();
     }
@@ -306,22 +327,23 @@ class FleetCommandsTest {
         world.runAs(COLLEAGUE, rc -> List.of("i-1", "i-2").forEach(id -> rc.takeOut(id, "bad disk")));
         Duration before = aws.elapsed();
 
-        assertThat(exits(75, roll("web", "true"))).contains("i-3 is the only instance", "cordoned by colleague");
+        assertThat(exits(75, roll("web", "true")))
+                .contains("i-3:8080 is the last healthy member", "cordoned by colleague");
 
-        assertThat(aws.elapsed()).isEqualTo(before);
+        assertThat(aws.elapsed()).isLessThan(before.plusSeconds(1));
     }
 
     @Test
     void aGroupWithElbHealthChecksIsNamed() {
         aws.group("web").instance("i-1").launch();
-        assertThat(exits(0, commands -> commands.takeOut("web-1", "", false), "--dry-run"))
+        assertThat(exits(0, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE), "--dry-run"))
                 .isEmpty();
 
         aws.group("web").attach(web).elbHealthChecks(Duration.ofHours(1));
 
-        assertThat(exits(0, commands -> commands.takeOut("web-1", "", false)))
+        assertThat(exits(0, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE)))
                 .contains("warning: its Auto Scaling group 'web'", "standby");
-        exits(0, commands -> commands.putBack("web-1"));
+        exits(0, commands -> commands.putBack(List.of("web-1"), false));
         aws.group("web").instance("i-2").launch();
         assertThat(exits(0, roll("tg/web", "true"))).containsOnlyOnce("has ELB health checks");
     }

@@ -1,7 +1,9 @@
 package io.github.rollcall.command.change;
 
+import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.tool.OptionGroup;
 import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Option;
 
@@ -19,6 +21,11 @@ public final class ChangeOptions extends OptionGroup {
 
     boolean isDryRun() {
         return isDryRun;
+    }
+
+    /** Returns the variables of the process, with the profile and the region that the options have selected. */
+    Map<String, String> variablesWith(AwsOptions aws) {
+        return environmentOf(aws);
     }
 
     Duration timeout() {

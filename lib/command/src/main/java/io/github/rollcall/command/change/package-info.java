@@ -1,2 +1,2 @@
-/** The subcommands of {@code rollcall} that change a fleet: {@code take-out}, {@code put-back} and {@code roll}. */
+/** The subcommands {@code take-out}, {@code put-back} and {@code roll}: their options, their commands and what they print. */
 package io.github.rollcall.command.change;

@@ -7,11 +7,11 @@ import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.BackupOptions;
+import io.github.rollcall.maintenance.cordon.RecordFiles;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.RollcallException;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -132,22 +132,7 @@ public final class ScriptOptions extends OptionGroup {
 
     /** Returns the folder in which earlier releases recorded the members that they took out. */
     public Optional<Path> stateFolder() {
-        try {
-            return Optional.of(absolute("XDG_STATE_HOME")
-                    .orElseGet(() -> absolute("HOME")
-                            .orElseGet(() -> Path.of(System.getProperty("user.home")))
-                            .resolve(".local/state"))
-                    .resolve("rollcall/out"));
-        } catch (InvalidPathException _) {
-            // In cron's locale, Java cannot use a home folder whose name is not ASCII.
-            return Optional.empty();
-        }
-    }
-
-    private Optional<Path> absolute(String variable) {
-        return Optional.ofNullable(environment().get(variable))
-                .filter(folder -> folder.startsWith("/"))
-                .map(Path::of);
+        return RecordFiles.folder(environment());
     }
 
     /** Returns the options of the backups at this URL. */

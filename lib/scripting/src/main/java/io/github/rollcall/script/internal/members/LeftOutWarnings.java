@@ -17,8 +17,6 @@ import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -29,7 +27,6 @@ final class LeftOutWarnings {
     private final Balancers balancers;
     private final CordonStore store;
     private final MemberLists lists;
-    private final Set<String> checked = ConcurrentHashMap.newKeySet();
 
     LeftOutWarnings(Balancers balancers, CordonStore store, MemberLists lists) {
         this.balancers = balancers;
@@ -37,11 +34,8 @@ final class LeftOutWarnings {
         this.lists = lists;
     }
 
-    /** Warns about the members that a loop over {@code instances} skips. A script that polls repeats neither the request nor the warning. */
+    /** Warns about the members that a loop over {@code instances} skips. */
     void afterListing(String balancer, List<String> ids) {
-        if (!checked.add(balancer)) {
-            return;
-        }
         for (InstanceCordons host :
                 quietly(store::region).orElse(RegionCordons.NONE).instances()) {
             lists.leftOut(host, _ -> true)

@@ -15,7 +15,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,9 +22,9 @@ import org.jspecify.annotations.NullMarked;
 
 /** Combines what a load balancer lists with the members that cordons have recorded. It only reads. Thread-safe. */
 @NullMarked
-public final class MemberLists {
+final class MemberLists {
     /** Why a member is out, in the order of a listing. */
-    public enum Standing {
+    enum Standing {
         /** A run has failed or died, and the next block takes its cordon over. */
         RESUMABLE,
         /** A run has failed or died, and the member stays out until it is put back. */
@@ -38,7 +37,7 @@ public final class MemberLists {
     }
 
     /** A member with what its cordons say about it. */
-    public record Entry(Registration member, Standing standing) {
+    record Entry(Registration member, Standing standing) {
         boolean isLeftOut() {
             return standing == Standing.RESUMABLE || standing == Standing.LEFT_OUT;
         }
@@ -56,7 +55,9 @@ public final class MemberLists {
         for (Row row : rows) {
             entries.put(
                     row.placement(),
-                    cordons.owning(row.health().member().id(), place.vpc())
+                    cordons.owning(
+                                    row.health().member().id(),
+                                    place.vpc().filter(_ -> !row.health().isOutsideVpc()))
                             .findFirst()
                             .map(host -> entry(registration(row), row.placement(), host))
                             .orElseGet(() -> new Entry(registration(row), Standing.FREE)));
@@ -67,21 +68,6 @@ public final class MemberLists {
                     .forEach(one -> entries.putIfAbsent(one, entry(absent(place.name(), one), one, host)));
         }
         return entries.values().stream()
-                .sorted(Comparator.comparing(Entry::standing))
-                .toList();
-    }
-
-    /** Returns the instances of an Auto Scaling group. Any cordon of an instance counts, except a finished one of listed members. */
-    List<Entry> of(String group, List<String> instances, RegionCordons cordons) {
-        return instances.stream()
-                .map(id -> entry(
-                        new Registration(group, id, null, State.IN_SERVICE, ""),
-                        cordons.owning(id, Optional.empty())
-                                .flatMap(host -> host.cordons().stream())
-                                .filter(cordon -> !isRetirement(cordon)
-                                        && (cordon.coversInstance()
-                                                || !cordon.members().isEmpty()))
-                                .toList()))
                 .sorted(Comparator.comparing(Entry::standing))
                 .toList();
     }

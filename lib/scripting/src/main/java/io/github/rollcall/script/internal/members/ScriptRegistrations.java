@@ -3,15 +3,13 @@ package io.github.rollcall.script.internal.members;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.SingleAttempt;
+import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
-import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
-import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Kind;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Scope;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Task;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Was;
-import io.github.rollcall.loadbalancer.internal.cordon.CordonTags;
+import io.github.rollcall.loadbalancer.internal.cordon.CordonRead;
 import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
-import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.loadbalancer.internal.cordon.RegionCordons;
 import io.github.rollcall.maintenance.balancer.BalancerName;
 import io.github.rollcall.maintenance.balancer.Balancers;
@@ -21,16 +19,13 @@ import io.github.rollcall.maintenance.balancer.ScriptClock;
 import io.github.rollcall.maintenance.balancer.ServerPorts;
 import io.github.rollcall.maintenance.cordon.CordonStore;
 import io.github.rollcall.maintenance.cordon.PutBackAdvice;
-import io.github.rollcall.maintenance.cordon.RecordFiles;
 import io.github.rollcall.maintenance.cordon.ScriptLife;
-import io.github.rollcall.maintenance.turn.Call;
-import io.github.rollcall.maintenance.turn.ChangedMember;
-import io.github.rollcall.maintenance.turn.MemberRemoval;
-import io.github.rollcall.maintenance.turn.Preview;
-import io.github.rollcall.maintenance.turn.PutBack;
-import io.github.rollcall.maintenance.turn.RollTurn;
+import io.github.rollcall.maintenance.turn.Maintenance;
+import io.github.rollcall.maintenance.turn.Setback;
 import io.github.rollcall.maintenance.turn.Terms;
 import io.github.rollcall.maintenance.turn.Terms.LastMember;
+import io.github.rollcall.maintenance.turn.TurnCall;
+import io.github.rollcall.maintenance.turn.TurnProgress;
 import io.github.rollcall.script.Registration;
 import io.github.rollcall.script.internal.members.MemberLists.Entry;
 import io.github.rollcall.tool.ExitCode;
@@ -39,20 +34,17 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Retry;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -61,25 +53,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What the entry point and the command {@code rollcall} do with load balancers. {@code Rollcall} describes the methods. Thread-safe. */
+/** What the entry point does with load balancers. {@code Rollcall} describes the methods. Thread-safe. */
 @NullMarked
 public final class ScriptRegistrations {
     private static final Log LOG = Log.of("rollcall");
     private static final Duration CORDON_RETRIES = Duration.ofSeconds(30);
     private static final InheritableThreadLocal<@Nullable Task> JOB = new InheritableThreadLocal<>();
 
+    private final Maintenance maintenance;
     private final Balancers balancers;
     private final ScriptClock clock;
-    private final CordonStore store;
-    private final MemberLists lists;
-    private final LeftOutWarnings warnings;
     private final Optional<ScriptLife> life = ScriptLife.current();
-    private final Supplier<Optional<Path>> recordFiles;
-    private final List<Placement> unconverted = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean areFilesConverted = new AtomicBoolean();
+    private final Set<String> checkedForOmissions = ConcurrentHashMap.newKeySet();
 
-    /** Is present if the last listing lacks the cordoned members. A loop over it would skip them, so nothing may be taken out. */
-    private volatile Optional<RollcallException> unreadCordons = Optional.empty();
+    /** If the last listing lacks the cordoned members, a loop over it would skip them, so nothing may be taken out. */
+    private volatile CordonRead<RegionCordons> lastCordons = new CordonRead.Read<>(RegionCordons.NONE);
 
     /**
      * Creates the state of one run of a script, without making a request.
@@ -88,50 +76,28 @@ public final class ScriptRegistrations {
      */
     public ScriptRegistrations(AwsClients aws, ScriptClock clock, Supplier<Optional<Path>> recordFiles) {
         this.clock = clock;
-        this.recordFiles = recordFiles;
-        balancers = new Balancers(aws);
-        store = new CordonStore(aws, clock.time());
-        lists = new MemberLists(store);
-        warnings = new LeftOutWarnings(balancers, store, lists);
+        maintenance = new Maintenance(aws, clock, recordFiles);
+        balancers = maintenance.balancers();
     }
 
-    /** Returns the store, after converting the files of earlier releases. */
-    public CordonStore store() {
-        if (!areFilesConverted.getAndSet(true)) {
-            try {
-                recordFiles
-                        .get()
-                        .filter(Files::isDirectory)
-                        .ifPresent(folder -> unconverted.addAll(
-                                new RecordFiles(folder.resolve(balancers.aws().region()), balancers, store).convert()));
-            } catch (RollcallException noRegion) {
-                LOG.debug("cannot look for members that a script left out: " + noRegion.getMessage());
-            }
-        }
-        return store;
+    private CordonStore store() {
+        return maintenance.store();
     }
 
-    private Call call(Duration timeout) {
-        return new Call(balancers, store(), clock, timeout);
+    private MemberLists lists() {
+        return new MemberLists(store());
     }
 
-    /** Only throttling and timeouts are retried, because nothing is out of service yet. */
-    public Retry whileThrottled() {
-        return clock.retry().when(e -> e.exit() == ExitCode.TEMPORARY).within(Call.WHILE_THROTTLED);
+    private LeftOutWarnings warnings() {
+        return new LeftOutWarnings(balancers, store(), lists());
+    }
+
+    private TurnCall call() {
+        return new TurnCall(maintenance, new TurnProgress() {});
     }
 
     public List<String> balancers() {
-        return balancers.names(whileThrottled());
-    }
-
-    /** Returns the members of a load balancer with their standing. It fails if the cordons cannot be read. */
-    public List<Entry> entries(String name) {
-        return list(name, store()::region);
-    }
-
-    /** Returns the instances of an Auto Scaling group with their standing. */
-    public List<Entry> entriesOfGroup(String name, List<String> instances) {
-        return lists.of(name, instances, store().region());
+        return balancers.names(maintenance.whileThrottled());
     }
 
     private List<Entry> list(String name, Supplier<RegionCordons> cordons) {
@@ -147,22 +113,24 @@ public final class ScriptRegistrations {
         RegionCordons read = cordons.get();
         boolean isHere = read.instances().isEmpty()
                 || !BalancerName.isOutside(place.name(), balancers.aws().region());
-        return lists.of(place, rows, isHere ? read : RegionCordons.NONE);
+        return lists().of(place, rows, isHere ? read : RegionCordons.NONE);
     }
 
     /** A script that only reads keeps working in a subnet or with a role that has no access to EC2. */
     private RegionCordons cordonsIfReadable() {
-        try {
-            RegionCordons cordons = regionUnlessUnreachable();
-            unreadCordons = Optional.empty();
-            return cordons;
-        } catch (RollcallException e) {
-            if (unreadCordons.isEmpty()) {
-                Log.of("ec2").warn("cannot read the cordons, so they are ignored: " + e.getMessage());
-            }
-            unreadCordons = Optional.of(e);
-            return RegionCordons.NONE;
-        }
+        CordonRead<RegionCordons> before = lastCordons;
+        CordonRead<RegionCordons> read =
+                CordonRead.of(this::regionUnlessUnreachable, RegionCordons.NONE, before::cordons);
+        lastCordons = read;
+        read.problem()
+                .filter(_ -> before.problem().isEmpty())
+                .ifPresent(e -> Log.of("ec2")
+                        .warn("cannot read the cordons, so "
+                                + (read.cordons().instances().isEmpty()
+                                        ? "they are ignored: "
+                                        : "the last known ones apply: ")
+                                + e.getMessage()));
+        return read.cordons();
     }
 
     /** Only a request to which EC2 has responded is repeated, because a private subnet may never reach EC2. */
@@ -179,7 +147,7 @@ public final class ScriptRegistrations {
     }
 
     public List<Registration> leftOut(String name) {
-        return entries(name).stream()
+        return list(name, store()::region).stream()
                 .filter(Entry::isLeftOut)
                 .map(Entry::member)
                 .toList();
@@ -197,14 +165,15 @@ public final class ScriptRegistrations {
 
     /** Warns about left-out members that a result of {@code instances} lacks. */
     public void warnOfOmitted(String name, List<String> instances) {
-        var _ = store();
-        warnings.afterListing(name, instances);
+        // A script that polls repeats neither the request nor the warning.
+        if (checkedForOmissions.add(name)) {
+            warnings().afterListing(name, instances);
+        }
     }
 
     /** Fails if an earlier run of a job has left this host out. */
     public void checkLeftOutBy(String job, String self) {
-        var _ = store();
-        warnings.checkJob(job, self);
+        warnings().checkJob(job, self);
     }
 
     /** Runs the block of a job, so that its cordons record that job. */
@@ -229,7 +198,7 @@ public final class ScriptRegistrations {
      */
     public List<Registration> registrations(String instance, String vpc) {
         List<Registration> found =
-                search(instance, Optional.of(vpc).filter(id -> !id.isEmpty()), whileThrottled()).stream()
+                search(instance, Optional.of(vpc).filter(id -> !id.isEmpty()), maintenance.whileThrottled()).stream()
                         .map(Entry::member)
                         .toList();
         return found.isEmpty() ? new NoRegistrations(instance, balancers.aws().region()) : found;
@@ -239,12 +208,12 @@ public final class ScriptRegistrations {
         String address = IpAddress.canonical(instance);
         if (address == null) {
             InstanceCordons host = retry.get(() -> store().hostOf(checkedId(instance), Optional.empty()));
-            return lists.of(host, balancers.search(host.instance(), retry));
+            return lists().of(host, balancers.search(host.instance(), retry));
         }
         Optional<String> where = vpc.or(() -> retry.get(() -> balancers.onlyVpc(address)));
         InstanceCordons standIn = store().standIn(address, where);
         List<Row> rows = balancers.search(standIn.instance(), retry);
-        return lists.of(cordonsIfReadable().owning(address, where).findFirst().orElse(standIn), rows).stream()
+        return lists().of(cordonsIfReadable().owning(address, where).findFirst().orElse(standIn), rows).stream()
                 .filter(entry -> entry.member().id().equals(address))
                 .toList();
     }
@@ -263,7 +232,7 @@ public final class ScriptRegistrations {
         if (members.stream().map(Registration::id).distinct().count() != 1) {
             throw new RollcallException(ExitCode.USAGE, "expected the members of one instance or address");
         }
-        Retry retry = call(timeout).retry();
+        Retry retry = maintenance.retry(timeout);
         Registration first = members.getFirst();
         ServerPorts serverPorts = new ServerPorts(balancers.aws());
         Function<Registration, Set<Integer>> portsOf = one -> retry.get(() -> {
@@ -284,13 +253,13 @@ public final class ScriptRegistrations {
     }
 
     /** Returns the host of an instance ID or an address. An address stands for its instance. */
-    public InstanceCordons host(String instance, Duration timeout) {
-        Retry retry = call(timeout).retry();
+    private InstanceCordons host(String instance, Duration timeout) {
+        Retry retry = maintenance.retry(timeout);
         String address = IpAddress.canonical(instance);
         if (address != null) {
-            return retry.get(() -> store.hostOf(address, balancers.onlyVpc(address)));
+            return retry.get(() -> store().hostOf(address, balancers.onlyVpc(address)));
         }
-        return retry.get(() -> store.instance(checkedId(instance)))
+        return retry.get(() -> store().instance(checkedId(instance)))
                 .filter(host -> !host.instance().state().isGone())
                 .orElseThrow(() -> new RollcallException(
                         ExitCode.CONFIG,
@@ -298,67 +267,110 @@ public final class ScriptRegistrations {
                                 + balancers.aws().region() + "), or is terminated"));
     }
 
-    /** Looks up the load balancers and the hosts of a list. A lookup that fails is noted in the call, and its members are omitted. */
-    private Map<InstanceCordons, List<ChangedMember>> byHost(
-            List<Registration> members, Call call, BiFunction<Registration, Place, InstanceCordons> hostOf, Was least) {
-        Map<Boolean, List<Registration>> byOrigin =
-                members.stream().collect(Collectors.partitioningBy(one -> one.state() == State.ABSENT));
-        var _ = call.named(byOrigin.getOrDefault(false, List.of()).stream().map(Registration::balancer));
-        // An absent member comes from a cordon, which can outlive its load balancer.
-        Map<String, Place> places =
-                call.recorded(byOrigin.getOrDefault(true, List.of()).stream().map(Registration::balancer));
-        Map<String, InstanceCordons> hosts = new HashMap<>();
-        Map<InstanceCordons, List<ChangedMember>> byHost = new LinkedHashMap<>();
+    /**
+     * Adds a list to a call. One load balancer that cannot be looked up does not stop the others.
+     *
+     * @param least what each member must be after its return
+     * @return the failures of the lookups
+     */
+    private List<RollcallException> add(
+            TurnCall call,
+            List<Registration> members,
+            BiFunction<Place, Member, InstanceCordons> hostOf,
+            Was least,
+            Duration timeout) {
+        List<RollcallException> failures = new ArrayList<>();
+        Map<String, Optional<Place>> places = new HashMap<>();
         for (Registration given : members) {
-            Place place = places.get(given.balancer());
-            if (place != null) {
-                InstanceCordons found = call.retry().get(() -> hostOf.apply(given, place));
-                InstanceCordons host = hosts.computeIfAbsent(found.id(), _ -> found);
-                // Only a result of Registration.of has no reason. The script wants it in service, wherever it is now.
-                boolean mustServe = given.isHealthy() && (given.reason().isEmpty() || least != Was.ABSENT);
-                byHost.computeIfAbsent(host, _ -> new ArrayList<>())
-                        .add(new ChangedMember(
+            places.computeIfAbsent(given.balancer(), _ -> lookUp(given, timeout, failures))
+                    .ifPresent(place -> {
+                        Member member = place.member(given.id(), given.port());
+                        // Only a result of Registration.of has no reason. The script wants it in service, wherever it
+                        // is now.
+                        boolean mustServe = given.isHealthy() && (given.reason().isEmpty() || least != Was.ABSENT);
+                        call.add(
+                                maintenance.retry(timeout).get(() -> hostOf.apply(place, member)),
                                 place,
-                                place.member(given.id(), given.port()),
-                                host,
+                                member,
                                 mustServe ? Was.HEALTHY : least,
-                                given.state()));
+                                given.state());
+                    });
+        }
+        return failures;
+    }
+
+    private Optional<Place> lookUp(Registration given, Duration timeout, List<RollcallException> failures) {
+        try {
+            return Optional.of(maintenance.retry(timeout).get(() -> balancers.named(given.balancer())));
+        } catch (RollcallException e) {
+            // An absent member comes from a cordon, which can outlive its load balancer.
+            if (given.state() == State.ABSENT && AwsErrors.isNotFound(e)) {
+                Log.of(given.balancer()).warn("no longer exists, so the member that was left out of it is ignored");
+            } else {
+                failures.add(
+                        new RollcallException(e.exit(), given.balancer() + " cannot be looked up: " + e.getMessage()));
             }
+            return Optional.empty();
         }
-        return byHost;
     }
 
-    private InstanceCordons hostOf(Registration given, Place place) {
-        return store.hostOf(place.member(given.id(), given.port()).id(), place.vpc());
-    }
-
-    private MemberRemoval removal(List<Registration> members, Terms terms, Duration timeout) {
-        Call call = call(timeout);
-        return removal(call, terms, byHost(members, call, this::hostOf, Was.ABSENT));
-    }
-
-    private MemberRemoval removal(InstanceCordons host, Terms terms, Duration timeout) {
-        Call call = call(timeout);
-        if (!CordonStore.isInEc2(host)
-                && host.cordons().isEmpty()
-                && balancers.search(host.instance(), call.retry()).isEmpty()) {
-            throw new RollcallException(
-                    ExitCode.CONFIG,
-                    new NoRegistrations(host.id(), balancers.aws().region()).problem()
-                            + ", and no instance has this address");
+    /** An address of another VPC belongs to an instance if AWS lists it in the zone {@code all}, or if a cordon has recorded it. */
+    private InstanceCordons hostOf(Place place, Member member) {
+        if (IpAddress.canonical(member.id()) == null) {
+            return store().hostOf(member.id(), Optional.empty());
         }
-        return removal(call, terms, Map.of(host, List.of()));
+        List<InstanceCordons> found = store().withAddress(member.id());
+        return found.stream()
+                .filter(host -> host.owns(place.placement(member), place.vpc()))
+                .findFirst()
+                .or(() -> found.stream()
+                        .findFirst()
+                        .filter(_ -> place.balancer().health(member).isOutsideVpc()))
+                .orElseGet(() -> store().standIn(member.id(), place.vpc()));
     }
 
-    private MemberRemoval removal(Call call, Terms terms, Map<InstanceCordons, List<ChangedMember>> members) {
-        unreadCordons.ifPresent(e -> {
+    /** Runs a change, and then throws the failures of the lookups together with its own. */
+    private static void despite(List<RollcallException> lookups, Runnable change) {
+        List<RollcallException> failures = new ArrayList<>(lookups);
+        try {
+            change.run();
+        } catch (RollcallException e) {
+            failures.add(e);
+        }
+        if (!failures.isEmpty()) {
+            throw Setback.combined(failures);
+        }
+    }
+
+    private TurnCall removal() {
+        lastCordons.problem().ifPresent(e -> {
             throw new RollcallException(
                     e.exit(),
                     "nothing was taken out, because the cordons could not be read when the members were listed: "
                             + e.getMessage(),
                     e);
         });
-        return new MemberRemoval(call, terms, members);
+        return call();
+    }
+
+    private TurnCall removal(List<Registration> members, Duration timeout) {
+        TurnCall call = removal();
+        despite(add(call, members, this::hostOf, Was.ABSENT, timeout), () -> {});
+        return call;
+    }
+
+    private TurnCall removal(InstanceCordons host, Duration timeout) {
+        if (!CordonStore.isInEc2(host)
+                && host.cordons().isEmpty()
+                && balancers.search(host.instance(), maintenance.retry(timeout)).isEmpty()) {
+            throw new RollcallException(
+                    ExitCode.CONFIG,
+                    new NoRegistrations(host.id(), balancers.aws().region()).problem()
+                            + ", and no instance has this address");
+        }
+        TurnCall call = removal();
+        call.add(host);
+        return call;
     }
 
     /** An empty list is normal, as that of the unhealthy members on a healthy day. An empty search may be a mistyped ID. */
@@ -372,55 +384,32 @@ public final class ScriptRegistrations {
     }
 
     public void takeOut(List<Registration> members, Duration timeout) {
-        takeOut(members, LastMember.WARN, timeout);
+        if (!isNothingToDo(members, "nothing was taken out")) {
+            TurnCall call = removal();
+            despite(
+                    add(call, members, this::hostOf, Was.ABSENT, timeout),
+                    () -> call.takeOut(call.lasting(new Scope.Members(), LastMember.WARN, "", task(), timeout), life));
+        }
     }
 
     public void takeOutUnlessLast(List<Registration> members, Duration timeout) {
-        takeOut(members, LastMember.KEEP, timeout);
-    }
-
-    private void takeOut(List<Registration> members, LastMember lastMember, Duration timeout) {
         if (!isNothingToDo(members, "nothing was taken out")) {
-            removal(members, new Terms(Kind.LASTING, new Scope.Members(), lastMember, "", task()), timeout)
-                    .takeOut(life);
+            TurnCall call = removal(members, timeout);
+            call.takeOut(call.lasting(new Scope.Members(), LastMember.KEEP, "", task(), timeout), life);
         }
     }
 
     /** Cordons a host until it is put back. */
-    public void takeOut(InstanceCordons host, String reason, boolean acceptsOutage, Duration timeout) {
-        removal(host, lasting(reason, acceptsOutage), timeout).takeOut(Optional.empty());
+    public void takeOut(String instance, String reason, Duration timeout) {
+        InstanceCordons host = host(instance, timeout);
+        TurnCall call = removal(host, timeout);
+        call.takeOut(call.lasting(new Scope.Instance(), LastMember.KEEP, reason, task(), timeout), Optional.empty());
         Log.of(host.id())
                 .info("taken out" + (CordonStore.isInEc2(host) ? "; " + PutBackAdvice.putBack(host.id()) : ""));
     }
 
-    public Preview previewTakeOut(InstanceCordons host, String reason, boolean acceptsOutage, Duration timeout) {
-        return removal(host, lasting(reason, acceptsOutage), timeout).preview();
-    }
-
-    private static Terms lasting(String reason, boolean acceptsOutage) {
-        String text = Printable.escape(reason.strip());
-        if (text.length() > CordonTags.LONGEST_VALUE) {
-            throw new RollcallException(
-                    ExitCode.USAGE,
-                    "the reason has " + text.length() + " characters: expected at most " + CordonTags.LONGEST_VALUE);
-        }
-        return new Terms(
-                Kind.LASTING, new Scope.Instance(), acceptsOutage ? LastMember.ACCEPT : LastMember.KEEP, text, task());
-    }
-
-    private static Terms temporary(Scope scope, Task task) {
-        String reason = switch (task) {
-            case Task.Other _ -> "";
-            case Task.Job job -> "the job " + job.name();
-            case Task.Roll roll -> "a roll of " + roll.fleet();
-        };
-        return new Terms(Kind.TEMPORARY, scope, LastMember.KEEP, reason, task);
-    }
-
     public void whileOut(String instance, Duration timeout, Runnable block) {
-        removal(host(instance, timeout), temporary(new Scope.Instance(), task()), timeout)
-                .whileOut(block, () -> {})
-                .run();
+        removal(host(instance, timeout), timeout).whileOut(new Scope.Instance(), task(), timeout, block);
     }
 
     public void whileOut(List<Registration> members, Duration timeout, Runnable block) {
@@ -428,79 +417,35 @@ public final class ScriptRegistrations {
             throw new RollcallException(ExitCode.CONFIG, none.problem());
         }
         if (!isNothingToDo(members, "the block did not run")) {
-            removal(members, temporary(new Scope.Members(), task()), timeout)
-                    .whileOut(block, () -> {})
-                    .run();
+            removal(members, timeout).whileOut(new Scope.Members(), task(), timeout, block);
         }
-    }
-
-    /** Prepares the turn of a whole instance in a roll. */
-    public RollTurn turn(Task.Roll roll, String instance, Duration timeout) {
-        return new RollTurn(removal(host(instance, timeout), temporary(new Scope.Instance(), roll), timeout));
-    }
-
-    /** Prepares the turn of some members of one host in a roll. */
-    public RollTurn turn(Task.Roll roll, List<Registration> members, Scope scope, Duration timeout) {
-        return new RollTurn(removal(members, temporary(scope, roll), timeout));
-    }
-
-    /** Returns the host of a fleet's member. */
-    public InstanceCordons hostIn(String fleet, String id) {
-        return store().hostOf(
-                        id,
-                        IpAddress.canonical(id) == null
-                                ? Optional.empty()
-                                : balancers.named(fleet).vpc());
     }
 
     public void putBack(List<Registration> members, Duration timeout) {
-        if (!isNothingToDo(members, "nothing was put back")) {
-            Call call = call(timeout);
-            // Like the tools, a script that cannot read the cordons ignores them when it registers a member.
-            RegionCordons cordons = cordonsIfReadable();
-            BiFunction<Registration, Place, InstanceCordons> hostOf = (given, place) -> {
-                String id = place.member(given.id(), given.port()).id();
-                return cordons.owning(id, place.vpc()).findFirst().orElseGet(() -> store.standIn(id, place.vpc()));
-            };
-            new PutBack(call).members(byHost(members, call, hostOf, Was.UNHEALTHY));
+        if (isNothingToDo(members, "nothing was put back")) {
+            return;
         }
+        // Like the tools, a script that cannot read the cordons registers a member unless it knows a cordon.
+        RegionCordons known = cordonsIfReadable();
+        BiFunction<Place, Member, InstanceCordons> hostOf =
+                lastCordons.problem().isEmpty()
+                        ? this::hostOf
+                        : (place, member) -> known.instances().stream()
+                                .filter(host -> host.owns(place.placement(member), place.vpc()))
+                                .findFirst()
+                                .orElseGet(() -> store().standIn(member.id(), place.vpc()));
+        TurnCall call = call();
+        despite(
+                add(call, members, hostOf, Was.UNHEALTHY, timeout),
+                () -> call.putBack(TurnCall.returning(new Scope.Members(), Terms.OnMissedRoll.WARN, timeout)));
     }
 
-    /** Ends the cordons of a host, and returns them. */
-    public List<Cordon> putBack(InstanceCordons host, Duration timeout) {
-        Call call = call(timeout);
-        List<Cordon> ended = new PutBack(call).instance(host);
-        Optional<Placement> unrecorded = unconverted.stream()
-                .filter(one ->
-                        CordonStore.isInEc2(host) && host.owns(one.member().id(), Optional.empty()))
-                .findFirst();
-        if (unrecorded.isPresent()) {
-            throw RollcallException.withRemedy(
-                    ExitCode.CONFIG,
-                    unrecorded.get() + " stays out, because no cordon records it",
-                    PutBackAdvice.register(unrecorded.get()),
-                    null);
-        }
-        if (ended.isEmpty()) {
-            List<Row> rows = balancers.search(host.instance(), call.retry());
-            if (!rows.isEmpty() && rows.stream().allMatch(row -> row.health().state() == State.IN_SERVICE)) {
-                Log.of(host.id()).info("nothing to put back, because it is in service");
-            } else if (CordonStore.isInEc2(host)) {
-                Log.of(host.id())
-                        .warn("nothing to put back, because it has no cordon; it is "
-                                + (rows.isEmpty() ? "in no load balancer" : "not in service"));
-            } else {
-                throw new RollcallException(
-                        ExitCode.CONFIG,
-                        host.id()
-                                + " is not in service, and belongs to no instance, so there is no record of where it was;"
-                                + " pass Registration.of(BALANCER, ADDRESS) to putBack");
-            }
-        }
-        return ended;
-    }
-
-    public Preview previewPutBack(InstanceCordons host, Duration timeout) {
-        return new PutBack(call(timeout)).preview(host);
+    /** Ends the cordons of a host. */
+    public void putBack(String instance, Duration timeout) {
+        InstanceCordons host = host(instance, timeout);
+        TurnCall call = call();
+        call.add(host);
+        call.putBack(TurnCall.returning(new Scope.Instance(), Terms.OnMissedRoll.WARN, timeout));
+        maintenance.afterPutBack(host, timeout);
     }
 }

@@ -8,21 +8,21 @@ import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MembershipSearch;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
+import io.github.rollcall.loadbalancer.internal.Belonging;
+import io.github.rollcall.loadbalancer.internal.HostAddresses;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Retry;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
@@ -85,38 +85,46 @@ public record Balancers(AwsClients aws) {
                 .toList();
     }
 
-    /** Searches the whole region for an instance, and for the addresses of all its network interfaces. */
-    public List<Row> search(Ec2Instance instance, Retry retry) {
-        Map<Optional<String>, Set<String>> addresses = new LinkedHashMap<>();
-        instance.addresses()
-                .forEach(address -> addresses
-                        .computeIfAbsent(address.vpc(), _ -> new TreeSet<>())
-                        .add(IpAddress.canonical(address.ip())));
-        if (addresses.isEmpty()) {
-            addresses.put(Optional.empty(), Set.of());
-        }
-        // The stand-in for an address of no instance has that address as its ID, which must count only in its own VPC.
-        String id = IpAddress.canonical(instance.id()) == null ? instance.id() : "";
-        Map<Placement, Row> rows = new LinkedHashMap<>();
-        addresses.forEach(
-                (vpc, ofVpc) -> search(id, ofVpc, () -> vpc, retry).forEach(row -> rows.put(row.placement(), row)));
-        return List.copyOf(rows.values());
+    /** Returns every load balancer and target group of the region that can have an instance or an address as a member. */
+    public List<Place> all() {
+        return Stream.concat(ListedBalancer.classic(aws).stream(), ListedBalancer.targetGroups(aws).stream())
+                .map(listed -> new Place(listed.name(), listed.client(), null))
+                .toList();
     }
 
-    private List<Row> search(String id, Set<String> addresses, Supplier<Optional<String>> vpc, Retry retry) {
-        InstanceIdentity identity =
-                new InstanceIdentity(id, addresses.stream().findFirst().orElse(null), null, null);
-        MembershipSearch search = new MembershipSearch(aws, () -> identity, vpc);
-        search.includeAddresses(addresses);
+    /** Returns the rule for which members belong to an instance, or to the stand-in for an address of no instance. */
+    public static HostAddresses addressesOf(Ec2Instance instance) {
+        return HostAddresses.of(searchedId(instance), byVpc(instance));
+    }
+
+    /** A stand-in has its address as its ID, and that address must count only in its own VPC. */
+    private static String searchedId(Ec2Instance instance) {
+        return IpAddress.canonical(instance.id()) == null ? instance.id() : "";
+    }
+
+    private static Map<String, Set<String>> byVpc(Ec2Instance instance) {
+        return Stream.concat(instance.addresses().stream(), instance.prefixes().stream())
+                .collect(Collectors.groupingBy(
+                        address -> address.vpc().orElse(""),
+                        Collectors.mapping(
+                                address -> Objects.requireNonNullElse(IpAddress.canonical(address.ip()), address.ip()),
+                                Collectors.toSet())));
+    }
+
+    /** Searches the whole region for an instance, and for the addresses of all its network interfaces. */
+    public List<Row> search(Ec2Instance instance, Retry retry) {
+        InstanceIdentity identity = new InstanceIdentity(searchedId(instance), null, null, null);
+        MembershipSearch search = new MembershipSearch(aws, () -> identity, instance::vpc);
+        search.lookUpAddressesWith(_ -> byVpc(instance));
         Set<String> found = new TreeSet<>();
         // The search's own client of a target group reads only one port.
-        retry.run(() -> search.resume((label, _) -> found.add(label.replaceFirst(":\\d+$", ""))));
-        List<Row> rows = new ArrayList<>();
-        found.forEach(name -> retry.get(() -> rows(named(name))).stream()
-                .filter(row -> row.health.member().id().equals(id)
-                        || addresses.contains(row.health.member().id()))
-                .forEach(rows::add));
-        return rows;
+        retry.run(() ->
+                search.resumeWithAddressLookup(one -> found.add(one.label().replaceFirst(":\\d+$", ""))));
+        HostAddresses own = addressesOf(instance);
+        return found.stream()
+                .flatMap(name -> retry.get(() -> rows(named(name))).stream())
+                .filter(row -> own.judge(row.health(), row.place().vpc()) == Belonging.OWN)
+                .toList();
     }
 
     /** Returns the VPC of the region's target groups, and refuses an address if there are several. */

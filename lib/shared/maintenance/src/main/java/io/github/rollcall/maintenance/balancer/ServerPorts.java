@@ -16,10 +16,12 @@ public record ServerPorts(AwsClients aws) {
     /** Returns the port of a target, or the instance ports of a classic load balancer's listeners. */
     public Set<Integer> of(Placement placement) {
         Integer port = placement.member().port();
-        if (port != null) {
-            return Set.of(port);
-        }
-        String name = placement.balancer().substring(BalancerName.CLASSIC.length());
+        return port != null ? Set.of(port) : ofClassic(placement.balancer());
+    }
+
+    /** Returns the instance ports of the listeners of {@code elb/NAME}. */
+    public Set<Integer> ofClassic(String key) {
+        String name = key.substring(BalancerName.CLASSIC.length());
         try {
             return AwsErrors.translate(() -> aws.client(ElasticLoadBalancingClient.builder())
                             .describeLoadBalancers(request -> request.loadBalancerNames(name)))

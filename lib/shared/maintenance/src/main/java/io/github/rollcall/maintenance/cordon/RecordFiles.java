@@ -19,6 +19,7 @@ import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -26,8 +27,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -74,6 +77,23 @@ public record RecordFiles(Path folder, Balancers balancers, CordonStore store) {
                             owner, since, "", job.isEmpty() ? new Cordon.Task.Other() : new Cordon.Task.Job(job)),
                     Optional.empty(),
                     List.of(member));
+        }
+    }
+
+    /** Returns the folder of all regions' files for the user with these variables. */
+    public static Optional<Path> folder(Map<String, String> variables) {
+        Function<String, Optional<Path>> absolute = variable -> Optional.ofNullable(variables.get(variable))
+                .filter(folder -> folder.startsWith("/"))
+                .map(Path::of);
+        try {
+            return Optional.of(absolute.apply("XDG_STATE_HOME")
+                    .orElseGet(() -> absolute.apply("HOME")
+                            .orElseGet(() -> Path.of(System.getProperty("user.home")))
+                            .resolve(".local/state"))
+                    .resolve("rollcall/out"));
+        } catch (InvalidPathException _) {
+            // In cron's locale, Java cannot use a home folder whose name is not ASCII.
+            return Optional.empty();
         }
     }
 
@@ -125,11 +145,11 @@ public record RecordFiles(Path folder, Balancers balancers, CordonStore store) {
                         && recorded.since().plus(KEPT_IF_INDEFINITE).isBefore(store.now()))) {
             return true;
         }
+        if (host.instance().state().isGone()) {
+            LOG.info("was left out and is now terminated", "member", id);
+            return true;
+        }
         if (!CordonStore.isInEc2(host) && IpAddress.canonical(id) == null) {
-            if (store.instance(id).isPresent()) {
-                LOG.info("was left out and is now terminated", "member", id);
-                return true;
-            }
             throw new RollcallException(ExitCode.CONFIG, "EC2 has no such instance in this account");
         }
         Cordon cordon = recorded.cordon(store.owner());

@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
@@ -28,7 +27,7 @@ final class TagView {
     private static final Duration LAG = CordonTimes.SEEN_BY_ALL;
 
     /** A tag that the script has created, or deleted if it has no value. Without a time, it applies for good. */
-    private record Write(Optional<String> value, OptionalLong nanoTime) {}
+    private record Write(Optional<String> value, Optional<Stamp> at) {}
 
     private final Timeline time;
     private final Map<String, Map<String, Write>> writes = new HashMap<>();
@@ -55,8 +54,8 @@ final class TagView {
         written.put(instance.id(), withTags(instance, Map.of()));
         Map<String, Write> ofInstance = writes.computeIfAbsent(instance.id(), _ -> new HashMap<>());
         created.forEach(
-                (key, value) -> ofInstance.put(key, new Write(Optional.of(value), OptionalLong.of(time.nanoTime()))));
-        deleted.forEach(key -> ofInstance.put(key, new Write(Optional.empty(), OptionalLong.of(time.nanoTime()))));
+                (key, value) -> ofInstance.put(key, new Write(Optional.of(value), Optional.of(Stamp.of(time)))));
+        deleted.forEach(key -> ofInstance.put(key, new Write(Optional.empty(), Optional.of(Stamp.of(time)))));
     }
 
     /** Returns the keys that an instance had when it was read, and those that the script has created. */
@@ -70,8 +69,7 @@ final class TagView {
     synchronized InstanceCordons of(Ec2Instance listed) {
         Map<String, String> tags = new HashMap<>(isStandIn(listed) ? Map.of() : listed.tags());
         writes.getOrDefault(listed.id(), Map.of()).forEach((key, write) -> {
-            if (isStandIn(listed)
-                    || write.nanoTime().stream().allMatch(at -> time.since(at).compareTo(LAG) < 0)) {
+            if (isStandIn(listed) || write.at().stream().noneMatch(at -> at.isOlderThan(LAG, time))) {
                 write.value().ifPresentOrElse(value -> tags.put(key, value), () -> tags.remove(key));
             }
         });
@@ -81,8 +79,8 @@ final class TagView {
     /** Hides the deleted tags of a cordon for good, however late EC2 shows their deletion. */
     synchronized void noteEnd(Ec2Instance instance, String id) {
         Optional.ofNullable(writes.get(instance.id()))
-                .ifPresent(ofInstance -> ofInstance.replaceAll((key, write) ->
-                        CordonTags.isOf(id, key) ? new Write(write.value(), OptionalLong.empty()) : write));
+                .ifPresent(ofInstance -> ofInstance.replaceAll(
+                        (key, write) -> CordonTags.isOf(id, key) ? new Write(write.value(), Optional.empty()) : write));
     }
 
     synchronized RegionCordons of(RegionCordons listed) {

@@ -6,9 +6,11 @@ import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Run;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Scope;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.State;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,6 +18,17 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TakeoverRule {
     private TakeoverRule() {}
+
+    /** Returns what has become of a cordon's script. A script may end its own lasting cordons as if it had finished. */
+    public static Run run(Cordon cordon, Set<String> ownIds, Instant now) {
+        Run run = cordon.run(now);
+        return run == Run.RUNNING && ownIds.contains(cordon.id()) && cordon.kind() == Kind.LASTING ? Run.FINISHED : run;
+    }
+
+    /** Returns true for a cordon that concerns nothing. Between two turns, it shows that a roll is running. */
+    public static boolean isMark(Cordon cordon) {
+        return cordon.state() == State.RETURNING && cordon.members().isEmpty();
+    }
 
     /** Returns true if the cordons can concern the same member. */
     public static boolean overlap(Cordon own, Cordon other) {
@@ -34,6 +47,7 @@ public final class TakeoverRule {
      */
     public static boolean isRival(Cordon own, Cordon other, Run run) {
         return run == Run.RUNNING
+                && !isMark(other)
                 && overlap(own, other)
                 && (other.state() == State.RETURNING
                         || (own.kind() == other.kind() && (own.kind() == Kind.TEMPORARY || haveSameOwner(own, other))));
@@ -58,7 +72,7 @@ public final class TakeoverRule {
             return false;
         }
         if (other.state() == State.RETURNING) {
-            return other.members().isEmpty() || overlap(own, other);
+            return isMark(other) || overlap(own, other);
         }
         boolean isWhole = own.scope() instanceof Scope.Instance;
         if (!overlap(own, other) || (other.coversInstance() && !isWhole)) {
@@ -78,13 +92,6 @@ public final class TakeoverRule {
                 .toList();
         return rest.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Cordon(
-                        cordon.id(),
-                        cordon.kind(),
-                        cordon.state(),
-                        new Scope.Members(),
-                        cordon.origin(),
-                        cordon.renewed(),
-                        rest));
+                : Optional.of(cordon.with(new Scope.Members()).with(rest));
     }
 }

@@ -3,312 +3,359 @@ package io.github.rollcall.maintenance.turn;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
-import io.github.rollcall.loadbalancer.internal.MemberListing;
-import io.github.rollcall.loadbalancer.internal.PollLoop;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Kind;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Removed;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Run;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Was;
 import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
-import io.github.rollcall.loadbalancer.internal.cordon.RegionCordons;
-import io.github.rollcall.maintenance.balancer.Place;
-import io.github.rollcall.maintenance.balancer.ScriptClock;
 import io.github.rollcall.maintenance.cordon.PutBackAdvice;
+import io.github.rollcall.maintenance.cordon.TakeoverRule;
 import io.github.rollcall.maintenance.turn.LastMemberRule.Verdict;
 import io.github.rollcall.maintenance.turn.Terms.LastMember;
 import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.Log;
-import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Reads every load balancer of one call just before the deregistration. It applies {@link LastMemberRule}, and updates the members to
- * their present state. Not thread-safe.
- */
+/** Applies {@link LastMemberRule} to each load balancer of a turn, before, during and after its drain. It makes no request. */
 @NullMarked
-final class LastMemberGuard {
-    /** Another member of the load balancer that a cordon keeps out, or whose return is not confirmed yet. */
-    private record Away(Member member, Cordon cordon, Run run, String remedy) {}
+public final class LastMemberGuard {
+    private static final String REMEDY = "see docs/rollcall.md#the-last-healthy-member";
+    private static final int MOST_NAMED = 5;
 
     /**
-     * One load balancer at one moment.
+     * Why members may not leave now.
      *
-     * @param hadTraffic true if a target got traffic before its deregistration, so that a zonal shift counts
+     * @param isFinal false if another member may be in service soon
+     * @param hasOlderCordon true if a member that could serve is about to leave under an older cordon
      */
-    private record View(List<ChangedMember> targets, MemberListing listing, List<Away> away, boolean hadTraffic) {
-        Place place() {
-            return targets.getFirst().place();
-        }
+    record Objection(RollcallException failure, boolean isFinal, boolean hasOlderCordon) {}
 
-        Set<Member> leaving() {
-            return members(targets);
-        }
+    /**
+     * A load balancer as it was when a turn relied on its other members.
+     *
+     * @param leftAt the first of the latest reads that showed none of these members
+     */
+    public record Partners(BalancerView.Listed before, boolean hadTraffic, OptionalLong leftAt) {}
 
+    /** A member that another cordon keeps out, or whose return is not confirmed yet. */
+    private record Away(Placement placement, InstanceCordons host, Cordon cordon, Run run) {}
+
+    /**
+     * One load balancer with the members that leave it.
+     *
+     * @param hadTraffic true if one of them got traffic before its deregistration, so that a zonal shift counts
+     */
+    private record Case(
+            BalancerView.Listed listed, Set<Member> leaving, List<Away> away, Set<Member> claimed, boolean hadTraffic) {
         Set<Member> shifted() {
-            return hadTraffic ? listing.shifted() : Set.of();
-        }
-
-        View readAgain() {
-            return new View(targets, MemberListing.read(place().balancer()), List.of(), hadTraffic);
+            return hadTraffic ? listed.shifted() : Set.of();
         }
 
         Verdict verdict() {
-            return LastMemberRule.judge(
-                    listing.members(),
-                    shifted(),
-                    leaving(),
-                    away.stream().map(Away::member).collect(Collectors.toSet()));
+            Set<Member> unavailable = new HashSet<>(claimed);
+            away.forEach(one -> unavailable.add(one.placement().member()));
+            return LastMemberRule.judge(listed.members(), shifted(), leaving, unavailable);
         }
 
         boolean isEmptied() {
-            return verdict() != Verdict.COVERED && verdict() != Verdict.NOT_SERVING;
+            Verdict verdict = verdict();
+            return verdict != Verdict.COVERED && verdict != Verdict.NOT_SERVING;
         }
 
-        Stream<Member> partners() {
-            return listing.members().stream()
-                    .filter(one -> one.state() == State.IN_SERVICE && !leaving().contains(one.member()))
-                    .map(MemberHealth::member);
-        }
-
-        RollcallException failure(String problem) {
-            return new RollcallException(ExitCode.TEMPORARY, place().name() + ": " + problem + others());
+        boolean isLeftOutBy(Run run) {
+            return away.stream()
+                    .filter(one -> one.run() == run)
+                    .flatMap(one -> one.cordon().recorded(one.placement()).stream())
+                    .anyMatch(Removed::wasHealthy);
         }
 
         String names() {
-            return targets.stream().map(one -> one.member().toString()).collect(Collectors.joining(", "));
+            return leaving.stream().map(Member::toString).collect(Collectors.joining(", "));
+        }
+
+        RollcallException failure(String problem) {
+            return MoveDraft.temporary(listed.key() + ": " + problem + others());
+        }
+
+        RollcallException refusal() {
+            String problem = failure(names() + " is the last healthy member, so it was not taken out")
+                    .problem();
+            return RollcallException.withRemedy(ExitCode.TEMPORARY, problem, REMEDY, null);
         }
 
         /** Describes the other members, each with a leading semicolon. */
         String others() {
-            Stream<String> listed = listing.members().stream()
-                    .filter(one -> !leaving().contains(one.member()))
+            Stream<String> rows = listed.members().stream()
+                    .filter(one -> !leaving.contains(one.member()))
                     .map(one -> "; " + one.member() + " is " + one.state().words()
-                            + (listing.shifted().contains(one.member())
+                            + (listed.shifted().contains(one.member())
                                     ? ", but a zonal shift keeps traffic from it"
                                     : ""));
             Stream<String> cordoned = away.stream()
-                    .map(one -> "; " + one.member() + " is " + one.cordon().describe()
-                            + (one.run() == Run.ABANDONED ? "; " + one.remedy() : ""));
-            return Stream.concat(listed.limit(5), cordoned.limit(5)).collect(Collectors.joining());
+                    .map(one -> "; " + one.placement().member() + " is "
+                            + one.cordon().describe()
+                            + (one.run() == Run.ABANDONED
+                                    ? "; " + PutBackAdvice.putBack(one.host(), one.placement())
+                                    : ""));
+            return Stream.concat(rows.limit(MOST_NAMED), cordoned.limit(MOST_NAMED))
+                    .collect(Collectors.joining());
         }
     }
 
-    private final Call call;
-    private final LastMember policy;
-    private final String ownCordon;
-    private final List<View> covered = new ArrayList<>();
-    private final Set<Placement> otherPorts = new HashSet<>();
+    private final MoveDraft draft;
+    private final RegionSnapshot view;
 
-    LastMemberGuard(Call call, LastMember policy, String ownCordon) {
-        this.call = call;
-        this.policy = policy;
-        this.ownCordon = ownCordon;
+    LastMemberGuard(MoveDraft draft) {
+        this.draft = draft;
+        view = draft.view;
     }
 
     /**
-     * Waits while another member is about to serve, and refuses to take out the last healthy one. Otherwise it has the cordon written,
-     * and returns the updated members.
+     * Returns why the guard would refuse some members, even if every running script had put its members back.
      *
-     * <p>No member leaves before its cordon is visible, so that a run that follows a killed one finds the record. Two scripts that check at
-     * the same moment would rely on each other. Each therefore checks again then, and starts over if the other's cordon has appeared.
-     *
-     * @param cordon writes the cordon, and returns true if colleagues can see it
-     * @param withdraw deletes what was written
+     * @param returned members that count as in service
+     * @return the refusals by load balancer
      */
-    List<ChangedMember> admit(List<ChangedMember> targets, Predicate<List<ChangedMember>> cordon, Runnable withdraw) {
-        List<View> views = call.retry()
-                .logging(new OutageLog(Log.of("rollcall")))
-                .get(() -> {
-                    List<View> first = views(targets);
-                    if (refusals(first).findAny().isPresent()) {
-                        return first;
+    public static Map<String, RollcallException> refusals(
+            RegionSnapshot view, List<TurnMember> leaving, Set<Placement> returned) {
+        Map<String, RollcallException> refusals = new TreeMap<>();
+        byBalancer(leaving)
+                .forEach((key, members) -> view.listed(key).ifPresent(listed -> {
+                    List<Away> away = away(view, listed, members, (_, _) -> false);
+                    Case one = new Case(listed, members, away, Set.of(), LastMemberRule.getsTraffic(listed, members));
+                    Set<Member> keptOut = away.stream()
+                            .filter(other -> other.run() != Run.RUNNING)
+                            .map(other -> other.placement().member())
+                            .collect(Collectors.toSet());
+                    Stream<Member> possible = Stream.of(
+                                    listed.members().stream()
+                                            .filter(row ->
+                                                    row.state() == State.IN_SERVICE || row.state() == State.INITIAL)
+                                            .map(MemberHealth::member)
+                                            .filter(member -> !keptOut.contains(member)),
+                                    away.stream()
+                                            .map(other -> other.placement().member())
+                                            .filter(member -> !keptOut.contains(member)),
+                                    returned.stream()
+                                            .filter(other -> other.balancer().equals(key))
+                                            .map(Placement::member))
+                            .flatMap(Function.identity());
+                    boolean isServing = members.stream()
+                            .map(member -> listed.health(member).state())
+                            .anyMatch(state -> state == State.IN_SERVICE || state == State.INITIAL);
+                    if (isServing
+                            && possible.allMatch(member ->
+                                    members.contains(member) || one.shifted().contains(member))) {
+                        refusals.put(key, one.refusal());
                     }
-                    requireConfirmedPartners(first);
-                    try {
-                        if (cordon.test(targets(first))) {
-                            call.clock.waitFor("the cordon");
-                            call.clock.pauseOrFail(TrafficRule.VISIBLE_WITHIN);
-                            List<View> second = views(targets(first));
-                            if (refusals(second).findAny().isPresent()) {
-                                withdraw.run();
-                                return second;
-                            }
-                            requireConfirmedPartners(second);
-                            var _ = cordon.test(targets(second));
-                            return second;
-                        }
-                        return first;
-                    } catch (RollcallException e) {
-                        withdraw.run();
-                        throw e;
-                    }
-                });
-        refusals(views).findFirst().ifPresent(refusal -> {
-            throw refusal;
-        });
-        views.forEach(this::accept);
-        return targets(views);
+                }));
+        return refusals;
     }
 
-    /** Returns why {@link #admit} would refuse the members now. It only reads. */
-    List<RollcallException> refusalsOf(List<ChangedMember> targets) {
-        return refusals(call.retry().get(() -> views(targets))).toList();
+    /** Returns why the members may not be deregistered now. */
+    Optional<Objection> objection(List<TurnMember> members) {
+        return cases(members).filter(this::mustKeep).map(this::objection).max(Comparator.comparing(Objection::isFinal));
     }
 
-    private Stream<RollcallException> refusals(List<View> views) {
-        return views.stream()
-                .filter(view -> mustKeep(view)
-                        && (view.verdict() == Verdict.LAST
-                                || (policy == LastMember.WARN && isLeftOutBy(view, Run.ABANDONED))))
-                .map(view -> RollcallException.withRemedy(
-                        ExitCode.TEMPORARY,
-                        view.failure(view.names() + " is the last healthy member, so it was not taken out")
-                                .problem(),
-                        "see docs/rollcall.md#the-last-healthy-member",
-                        null));
-    }
-
-    private boolean mustKeep(View view) {
-        return view.isEmptied()
-                && switch (policy) {
+    private boolean mustKeep(Case one) {
+        return one.isEmptied()
+                && switch (policy(one)) {
                     case KEEP -> true;
-                    case WARN -> isLeftOutBy(view, Run.RUNNING) || isLeftOutBy(view, Run.ABANDONED);
+                    case WARN -> one.isLeftOutBy(Run.RUNNING) || one.isLeftOutBy(Run.ABANDONED);
                     case ACCEPT -> false;
                 };
     }
 
-    private static boolean isLeftOutBy(View view, Run run) {
-        return view.away().stream()
-                .filter(one -> one.run() == run)
-                .flatMap(one -> one.cordon().recorded(view.place().placement(one.member())).stream())
-                .anyMatch(Cordon.Removed::wasHealthy);
+    private LastMember policy(Case one) {
+        return draft.turn.terms().lastMember(one.listed().key());
     }
 
-    private void requireConfirmedPartners(List<View> views) {
-        for (View view : views) {
-            if (mustKeep(view)) {
-                call.clock.waitFor("another member");
-                throw view.failure("no other member than " + view.names() + " is confirmed in service yet");
-            }
+    private Objection objection(Case one) {
+        if (one.verdict() == Verdict.LAST || (policy(one) == LastMember.WARN && one.isLeftOutBy(Run.ABANDONED))) {
+            return new Objection(one.refusal(), true, false);
         }
+        boolean hasOlderCordon = draft.turn.written().entrySet().stream()
+                .anyMatch(own -> one.away().stream()
+                        .filter(other ->
+                                one.listed().health(other.placement().member()).state() == State.IN_SERVICE)
+                        .anyMatch(other ->
+                                other.cordon().id().equals(own.getValue().id())
+                                        ? other.host().id().compareTo(own.getKey()) < 0
+                                        : TakeoverRule.isOlder(other.cordon(), own.getValue())));
+        return new Objection(
+                one.failure("no other member than " + one.names() + " is confirmed in service yet"),
+                false,
+                hasOlderCordon);
     }
 
-    private void accept(View view) {
-        Log log = Log.of(view.place().name());
-        Set<String> ids = view.leaving().stream().map(Member::id).collect(Collectors.toSet());
-        view.partners().filter(member -> ids.contains(member.id())).forEach(member -> {
-            otherPorts.add(view.place().placement(member));
-            if (policy == LastMember.KEEP) {
-                log.warn("another port of the instance keeps serving during the block", "member", member);
-            }
-        });
-        if (view.isEmptied()) {
-            log.warn("no healthy member remains while this one is out" + view.others(), "member", view.names());
-        }
-        if (policy == LastMember.KEEP
-                && view.verdict() == Verdict.COVERED
-                && view.targets().stream().anyMatch(one -> one.state() == State.IN_SERVICE)) {
-            covered.add(view);
-        }
-    }
-
-    /** Returns the ports on which the hosts keep serving. */
-    Set<Placement> otherPorts() {
-        return otherPorts;
-    }
-
-    /** Returns a loop for the drain that fails if the other members leave too, for example because of a scale-in. */
-    PollLoop watchingPartners() {
-        List<PartnerWatch.Check> checks = covered.stream()
-                .<PartnerWatch.Check>map(before -> () -> checkPartners(before))
-                .toList();
-        return new ScriptClock(call.clock.time(), new PartnerWatch(call.clock, checks)::pause).polls();
-    }
-
-    private static Optional<RollcallException> checkPartners(View before) {
-        View now = before.readAgain();
-        // A member whose zone was already shifted has never been a partner.
-        List<MemberHealth> reachable = now.listing().members().stream()
-                .filter(one -> !before.shifted().contains(one.member())
-                        || !now.shifted().contains(one.member()))
-                .toList();
-        return LastMemberRule.havePartnersLeft(before.listing().members(), reachable, now.leaving())
-                ? Optional.of(now.failure("no other member is healthy during the drain of " + now.names()))
-                : Optional.empty();
-    }
-
-    /** Fails if the other members have stopped serving during the drain, for any reason. */
-    void confirm() {
-        for (View before : covered) {
-            View view = call.retry().get(before::readAgain);
-            if (view.verdict() != Verdict.COVERED) {
-                throw view.failure("no other member is healthy after the drain of " + view.names());
-            }
-        }
-    }
-
-    /** A response that contradicts the script's list may lag behind that list, so the load balancers are then read again later. */
-    private List<View> views(List<ChangedMember> targets) {
-        List<View> views = read(targets);
-        if (ours(targets(views)).equals(ours(targets))) {
-            return views;
-        }
-        call.clock.pauseOrFail(TrafficRule.VISIBLE_WITHIN);
-        return read(targets);
-    }
-
-    private List<View> read(List<ChangedMember> targets) {
-        RegionCordons cordons = targets.isEmpty() ? RegionCordons.NONE : call.store.region();
-        return targets.stream()
-                .collect(Collectors.groupingBy(one -> one.place().key(), LinkedHashMap::new, Collectors.toList()))
-                .values()
-                .stream()
-                .map(ofPlace -> read(ofPlace, cordons))
-                .toList();
-    }
-
-    private View read(List<ChangedMember> targets, RegionCordons cordons) {
-        Place place = targets.getFirst().place();
-        MemberListing listing = MemberListing.read(place.balancer());
-        Map<Member, State> states = new LinkedHashMap<>();
-        listing.members().forEach(one -> states.put(one.member(), one.state()));
-        List<Away> away = new ArrayList<>();
-        for (InstanceCordons host : cordons.instances()) {
-            for (Cordon cordon : host.cordons()) {
-                Run run = call.store.run(cordon);
-                boolean mayServe = mayServe(cordon, run);
-                if (!cordon.id().equals(ownCordon)) {
-                    Stream<Placement> listed = states.keySet().stream()
-                            .filter(member -> host.owns(member.id(), place.vpc()))
-                            .map(place::placement);
-                    Stream.concat(listed, cordon.members().stream().map(Cordon.Removed::placement))
-                            .distinct()
-                            .filter(one -> one.balancer().equals(place.key()) && cordon.concerns(one))
-                            .filter(one -> !members(targets).contains(one.member()))
-                            .filter(one -> !mayServe || states.get(one.member()) != State.IN_SERVICE)
-                            .forEach(one ->
-                                    away.add(new Away(one.member(), cordon, run, PutBackAdvice.putBack(host, one))));
+    /** Warns about what the deregistration of the members costs, and returns the load balancers whose other members must stay. */
+    Map<String, Partners> accept(List<TurnMember> members) {
+        Map<String, Partners> partners = new TreeMap<>();
+        cases(members).forEach(one -> {
+            String key = one.listed().key();
+            Set<String> ids = one.leaving().stream().map(Member::id).collect(Collectors.toSet());
+            for (MemberHealth row : one.listed().members()) {
+                if (row.state() == State.IN_SERVICE
+                        && ids.contains(row.member().id())
+                        && !one.leaving().contains(row.member())) {
+                    draft.turn = draft.turn.withOtherPort(new Placement(key, row.member()));
+                    if (policy(one) == LastMember.KEEP) {
+                        draft.warn(
+                                new Placement(key, row.member()),
+                                "another port of the instance keeps serving during the block");
+                    }
                 }
             }
-        }
-        return new View(
-                targets.stream()
-                        .map(one -> one.seenAs(states.getOrDefault(one.member(), State.ABSENT)))
-                        .toList(),
-                listing,
-                away,
-                LastMemberRule.getsTraffic(listing, members(targets)));
+            if (one.isEmptied()) {
+                one.leaving()
+                        .forEach(member -> draft.warn(
+                                new Placement(key, member),
+                                "no healthy member remains while this one is out" + one.others()));
+            }
+            boolean isServing = draft.turn.all().stream()
+                    .anyMatch(member -> member.placement().balancer().equals(key) && member.seen() == Was.HEALTHY);
+            if (policy(one) == LastMember.KEEP && one.verdict() == Verdict.COVERED && isServing) {
+                partners.put(key, new Partners(one.listed(), one.hadTraffic(), OptionalLong.empty()));
+            }
+        });
+        return partners;
+    }
+
+    /** Notes in which load balancers the other members have left too, for example because of a scale-in. */
+    Map<String, Partners> watch(Map<String, Partners> known) {
+        Map<String, Partners> updated = new TreeMap<>(known);
+        updated.replaceAll((key, partners) -> view.listed(key)
+                .map(listed -> {
+                    Case now = duringDrain(listed, partners);
+                    // A member whose zone was already shifted has never been a partner.
+                    List<MemberHealth> reachable = listed.members().stream()
+                            .filter(row -> !partners.before().shifted().contains(row.member())
+                                    || !now.shifted().contains(row.member()))
+                            .toList();
+                    boolean haveLeft =
+                            LastMemberRule.havePartnersLeft(partners.before().members(), reachable, now.leaving());
+                    return new Partners(
+                            partners.before(),
+                            partners.hadTraffic(),
+                            haveLeft ? OptionalLong.of(partners.leftAt().orElse(view.at())) : OptionalLong.empty());
+                })
+                .orElse(partners));
+        return updated;
+    }
+
+    /** One response can lag behind a partner's return, so a later response must agree. Returns the time until it is due. */
+    static Optional<Duration> untilConfirmed(RegionSnapshot view, Map<String, Partners> known) {
+        return known.values().stream()
+                .flatMap(partners -> partners.leftAt().stream().mapToObj(view::since))
+                .map(TrafficRule.VISIBLE_WITHIN::minus)
+                .filter(Duration::isPositive)
+                .min(Comparator.naturalOrder());
+    }
+
+    /** Returns the failure if the other members of a load balancer have left during the drain. */
+    Optional<RollcallException> desertion(Map<String, Partners> known) {
+        return known.values().stream()
+                .filter(partners -> partners.leftAt().stream()
+                        .anyMatch(at -> view.since(at).compareTo(TrafficRule.VISIBLE_WITHIN) >= 0))
+                .flatMap(this::duringDrain)
+                .map(one -> one.failure("no other member is healthy during the drain of " + one.names()))
+                .findFirst();
+    }
+
+    /** Returns the failure if the other members of a load balancer have stopped serving, for any reason. */
+    Optional<RollcallException> lossAfterDrain(Map<String, Partners> known) {
+        return known.values().stream()
+                .flatMap(this::duringDrain)
+                .filter(one -> one.verdict() != Verdict.COVERED)
+                .map(one -> one.failure("no other member is healthy after the drain of " + one.names()))
+                .findFirst();
+    }
+
+    private Stream<Case> duringDrain(Partners partners) {
+        return view.listed(partners.before().key()).map(listed -> duringDrain(listed, partners)).stream();
+    }
+
+    private Case duringDrain(BalancerView.Listed listed, Partners partners) {
+        return new Case(listed, leaving(listed.key()), List.of(), Set.of(), partners.hadTraffic());
+    }
+
+    private Set<Member> leaving(String key) {
+        return byBalancer(draft.turn.all()).getOrDefault(key, Set.of());
+    }
+
+    private static Map<String, Set<Member>> byBalancer(List<TurnMember> members) {
+        return members.stream()
+                .map(TurnMember::placement)
+                .collect(Collectors.groupingBy(
+                        Placement::balancer,
+                        TreeMap::new,
+                        Collectors.mapping(Placement::member, Collectors.toCollection(LinkedHashSet::new))));
+    }
+
+    private Stream<Case> cases(List<TurnMember> members) {
+        Set<Placement> claimed = draft.order instanceof TurnOrder.Proceed proceed ? proceed.claimed() : Set.of();
+        return byBalancer(members).keySet().stream()
+                .flatMap(key -> view.listed(key).stream())
+                .map(listed -> {
+                    Set<Member> leaving = leaving(listed.key());
+                    return new Case(
+                            listed,
+                            leaving,
+                            away(
+                                    view,
+                                    listed,
+                                    leaving,
+                                    (host, cordon) -> cordon.id().equals(draft.turn.cordonId())
+                                            && draft.turn.hosts().contains(host.id())),
+                            claimed.stream()
+                                    .filter(one -> one.balancer().equals(listed.key()))
+                                    .map(Placement::member)
+                                    .collect(Collectors.toSet()),
+                            LastMemberRule.getsTraffic(listed, leaving));
+                });
+    }
+
+    private static List<Away> away(
+            RegionSnapshot view,
+            BalancerView.Listed listed,
+            Set<Member> leaving,
+            BiPredicate<InstanceCordons, Cordon> isOwn) {
+        List<Away> away = new ArrayList<>();
+        view.cordonedHosts()
+                .forEach(host -> host.cordons().stream()
+                        .filter(cordon -> !isOwn.test(host, cordon))
+                        .forEach(cordon -> {
+                            Run run = view.run(cordon);
+                            Stream.concat(
+                                            view.rowsOf(host).stream().map(RegionSnapshot.Row::placement),
+                                            cordon.members().stream().map(Removed::placement))
+                                    .distinct()
+                                    .filter(one -> one.balancer().equals(listed.key())
+                                            && cordon.concerns(one)
+                                            && !leaving.contains(one.member()))
+                                    .filter(one -> !mayServe(cordon, run)
+                                            || listed.health(one.member()).state() != State.IN_SERVICE)
+                                    .forEach(one -> away.add(new Away(one, host, cordon, run)));
+                        }));
+        return away;
     }
 
     /**
@@ -319,23 +366,8 @@ final class LastMemberGuard {
         return run == Run.ABANDONED
                 && switch (cordon.state()) {
                     case RETURNING -> true;
-                    case IN_FORCE -> cordon.kind() == Cordon.Kind.TEMPORARY || !cordon.coversInstance();
+                    case IN_FORCE -> cordon.kind() == Kind.TEMPORARY || !cordon.coversInstance();
                     case FAILED -> false;
                 };
-    }
-
-    private static List<ChangedMember> targets(List<View> views) {
-        return views.stream().flatMap(view -> view.targets().stream()).toList();
-    }
-
-    private static Set<Member> members(List<ChangedMember> targets) {
-        return targets.stream().map(ChangedMember::member).collect(Collectors.toSet());
-    }
-
-    private static Set<Placement> ours(List<ChangedMember> targets) {
-        return targets.stream()
-                .filter(ChangedMember::isOurs)
-                .map(ChangedMember::placement)
-                .collect(Collectors.toSet());
     }
 }

@@ -3,7 +3,6 @@ package io.github.rollcall.maintenance.turn;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
-import io.github.rollcall.loadbalancer.internal.MemberListing;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -26,7 +25,7 @@ final class LastMemberRule {
     private LastMemberRule() {}
 
     /** Returns true if a zonal shift can matter. If the leaving members get no traffic anyway, only the health counts. */
-    static boolean getsTraffic(MemberListing listing, Set<Member> leaving) {
+    static boolean getsTraffic(BalancerView.Listed listing, Set<Member> leaving) {
         return listing.members().stream()
                 .anyMatch(one -> one.state() == State.IN_SERVICE
                         && leaving.contains(one.member())

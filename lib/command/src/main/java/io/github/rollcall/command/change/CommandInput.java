@@ -1,0 +1,107 @@
+package io.github.rollcall.command.change;
+
+import io.github.rollcall.process.ChildProcess;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.NullMarked;
+
+/** The standard input of a roll. Every command reads it from its start. Thread-safe. */
+@NullMarked
+public sealed interface CommandInput {
+    /** This much of a pipe is kept for the later commands. */
+    int MOST_BYTES = 64 << 20;
+
+    /** The input is a terminal, which only one command at a time can use. */
+    record Terminal() implements CommandInput {}
+
+    /** The input can be read any number of times. */
+    sealed interface Repeatable extends CommandInput {
+        /**
+         * Fills a buffer from a position, and returns the number of bytes, or -1 at the end. It can wait for the input's writer.
+         *
+         * @throws IOException if the rest of the input is unavailable
+         */
+        int read(long position, byte[] buffer) throws IOException;
+    }
+
+    /** A file is read in place, so it has no limit, and the caller's own position in it does not move. */
+    record InPlace(FileChannel file, long start) implements Repeatable {
+        @Override
+        public int read(long position, byte[] buffer) throws IOException {
+            return file.read(ByteBuffer.wrap(buffer), start + position);
+        }
+    }
+
+    /** A pipe is read only as far as a command has got, so an input that never ends blocks nothing. */
+    final class Buffered implements Repeatable {
+        private final InputStream source;
+        private final int limit;
+        private final ConcurrentNavigableMap<Long, byte[]> parts = new ConcurrentSkipListMap<>();
+        private volatile long length;
+        private boolean hasEnded;
+
+        Buffered(InputStream source, int limit) {
+            this.source = source;
+            this.limit = limit;
+        }
+
+        @Override
+        public int read(long position, byte[] buffer) throws IOException {
+            if (position >= length && !fill(position, buffer.length)) {
+                return -1;
+            }
+            Map.Entry<Long, byte[]> part = Objects.requireNonNull(parts.floorEntry(position));
+            int offset = (int) (position - part.getKey());
+            int count = Math.min(buffer.length, part.getValue().length - offset);
+            System.arraycopy(part.getValue(), offset, buffer, 0, count);
+            return count;
+        }
+
+        /** Returns false at the end of the input. */
+        private synchronized boolean fill(long position, int size) throws IOException {
+            if (position >= length && length <= limit && !hasEnded) {
+                byte[] part = new byte[size];
+                int count = source.read(part);
+                hasEnded = count < 0;
+                if (count > 0) {
+                    parts.put(length, Arrays.copyOf(part, count));
+                    length += count;
+                }
+            }
+            if (position >= length && length > limit) {
+                throw new IOException("a pipe can give each command at most " + (limit >> 20)
+                        + " MiB; redirect the input from a file");
+            }
+            return position < length;
+        }
+    }
+
+    /** Returns an input that has already ended. */
+    static CommandInput empty() {
+        return new Buffered(InputStream.nullInputStream(), MOST_BYTES);
+    }
+
+    /** Returns the standard input of this process, without reading from it. */
+    static CommandInput ofProcess() {
+        // System.console() also depends on the standard output.
+        if (ChildProcess.start(List.of("/bin/sh", "-c", "test -t 0")).ended().join() == 0) {
+            return new Terminal();
+        }
+        FileInputStream in = new FileInputStream(FileDescriptor.in);
+        try {
+            return new InPlace(in.getChannel(), in.getChannel().position());
+        } catch (IOException notSeekable) {
+            return new Buffered(in, MOST_BYTES);
+        }
+    }
+}
