@@ -141,7 +141,9 @@ final class CordonLeases {
 
     private Sighting sighting(Lease lease, InstanceCordons listed, InstanceCordons current, Instant now) {
         Cordon own = lease.versions.getLast();
-        boolean isMissing = !shows(current, lease) && (lease.sighting == Sighting.SEEN || hasLapsed(lease));
+        // After a lapse, no write of ours is recent, even if its response has only just been handled.
+        boolean isMissing =
+                hasLapsed(lease) ? !shows(listed, lease) : lease.sighting == Sighting.SEEN && !shows(current, lease);
         boolean isReplaced = hasLapsed(lease)
                 && current.cordons().stream().anyMatch(other -> TakeoverRule.isRival(own, other, other.run(now)));
         if (isMissing || isReplaced) {
