@@ -6,6 +6,7 @@ import io.github.rollcall.aws.Ec2Query;
 import io.github.rollcall.aws.internal.Ec2Instance;
 import io.github.rollcall.aws.internal.Ec2Reader;
 import io.github.rollcall.aws.internal.Ec2Tags;
+import io.github.rollcall.aws.internal.RequestBudget;
 import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.loadbalancer.internal.HostAddresses;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
@@ -62,6 +63,8 @@ public final class CordonStore {
     private final TagView view;
 
     private final CordonLeases leases;
+    private final RequestBudget creations;
+    private final RequestBudget deletions;
 
     /** Keeps a renewal from following the last write of its cordon. */
     private final Object renewalLock = new Object();
@@ -78,6 +81,13 @@ public final class CordonStore {
         this.time = time;
         view = new TagView(time);
         leases = new CordonLeases(time);
+        creations = tagBudget(time);
+        deletions = tagBudget(time);
+    }
+
+    /** EC2 has a bucket of 100 requests for each action on tags, which refills at 10 per second. Renewals and other runs need the rest. */
+    private static RequestBudget tagBudget(Timeline time) {
+        return new RequestBudget(7, 50, time::nanoTime, time::await);
     }
 
     private CordonReader reader() {
@@ -347,7 +357,8 @@ public final class CordonStore {
     private void delete(InstanceCordons host, Predicate<String> isDeleted) {
         List<String> keys =
                 view.keys(host.instance()).stream().filter(isDeleted).toList();
-        if (isInEc2(host)) {
+        if (isInEc2(host) && !keys.isEmpty()) {
+            deletions.acquire();
             tags().delete(host.id(), keys);
         }
         view.note(host.instance(), Map.of(), keys);
@@ -356,6 +367,7 @@ public final class CordonStore {
     private void create(InstanceCordons host, Map<String, String> created) {
         try {
             if (isInEc2(host)) {
+                creations.acquire();
                 tags().create(List.of(host.id()), created);
             }
         } catch (RollcallException e) {
@@ -371,6 +383,7 @@ public final class CordonStore {
     /** Fails if a cordon could be written but never ended. It deletes a tag that does not exist. */
     public void checkThatCordonsCanEnd(InstanceCordons host) {
         if (isInEc2(host)) {
+            deletions.acquire();
             tags().delete(host.id(), List.of(CordonTags.PREFIX + "permission"));
         }
     }
