@@ -46,15 +46,21 @@ public record RollOutline(
         Optional<Duration> drainTime,
         List<String> warnings,
         List<RollcallException> refusals) {
+    /** The turns, and the load balancers in which the guard would refuse a host even after all earlier hosts had returned. */
+    private record Order(List<FleetHost> turns, Map<String, RollcallException> lastMembers) {}
+
     /** Decides whether a roll can succeed. It is a pure function. */
     static RollOutline of(RollTerms terms, FleetView fleet, List<FleetHost> hosts, Optional<OtherRun> otherRoll) {
         RegionSnapshot view = fleet.region();
         List<FleetHost> selected = hosts.stream().filter(terms::selects).toList();
-        List<FleetHost> turns = selected.stream()
-                .filter(host -> host.standing().needsTurn())
-                .sorted(Comparator.comparing(
-                        host -> fleet.jobs().containsKey(host.host().id())))
-                .toList();
+        Order order = order(
+                view,
+                selected.stream()
+                        .filter(host -> host.standing().needsTurn())
+                        .sorted(Comparator.comparing(
+                                host -> fleet.jobs().containsKey(host.host().id())))
+                        .toList());
+        List<FleetHost> turns = order.turns();
         List<RollcallException> refusals =
                 new ArrayList<>(otherRoll.map(OtherRun::refusal).stream().toList());
         if (hosts.isEmpty()) {
@@ -72,7 +78,7 @@ public record RollOutline(
                 .flatMap(member -> DrainPlanner.cannotReturn(view, member).stream())
                 .findFirst()
                 .ifPresent(refusals::add);
-        Map<String, RollcallException> lastMembers = lastMembers(view, turns);
+        Map<String, RollcallException> lastMembers = order.lastMembers();
         boolean acceptsOutage = terms.has(RollTerms.Flag.ACCEPT_OUTAGE);
         if (!acceptsOutage) {
             lastMembers.forEach((balancer, refusal) -> refusals.add(withRemedy(terms, turns, balancer, refusal)));
@@ -132,11 +138,21 @@ public record RollOutline(
                         null));
     }
 
-    /** Returns the load balancers in which the guard would refuse a host even after all earlier hosts had returned. */
-    private static Map<String, RollcallException> lastMembers(RegionSnapshot view, List<FleetHost> turns) {
+    /** A last member waits for the hosts whose return can relieve it, as it does during the roll. */
+    private static Order order(RegionSnapshot view, List<FleetHost> preferred) {
         Map<String, RollcallException> refusals = new TreeMap<>();
         Set<Placement> returned = new HashSet<>();
-        for (FleetHost host : turns) {
+        List<FleetHost> remaining = new ArrayList<>(preferred);
+        List<FleetHost> turns = new ArrayList<>();
+        while (!remaining.isEmpty()) {
+            FleetHost host = remaining.stream()
+                    .filter(one -> refusals.keySet()
+                            .containsAll(LastMemberGuard.refusals(view, one.members(), returned)
+                                    .keySet()))
+                    .findFirst()
+                    .orElse(remaining.getFirst());
+            remaining.remove(host);
+            turns.add(host);
             LastMemberGuard.refusals(view, host.members(), returned).forEach(refusals::putIfAbsent);
             host.members().stream()
                     .filter(member ->
@@ -147,7 +163,7 @@ public record RollOutline(
                             .isPresent())
                     .forEach(returned::add);
         }
-        return refusals;
+        return new Order(turns, refusals);
     }
 
     private static RollcallException withRemedy(
