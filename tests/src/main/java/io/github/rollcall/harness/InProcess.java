@@ -292,6 +292,7 @@ public final class InProcess implements ToolCommand {
     /** What the thread that makes it, and those that it starts, write to standard error until this is closed. */
     public static final class Recording implements AutoCloseable {
         private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+        private final OutputStream[] outer = ThreadStreams.OF_RUN.get();
 
         /** Begins, with what is logged by default. */
         public Recording() {
@@ -306,7 +307,7 @@ public final class InProcess implements ToolCommand {
 
         @Override
         public void close() {
-            ThreadStreams.OF_RUN.remove();
+            ThreadStreams.OF_RUN.set(outer);
         }
     }
 

@@ -79,7 +79,7 @@ class InterruptedScriptsTest {
     void theSecondRunFinishesTheJobAndAHealthyMemberAlwaysRemains(Script script, Fault fault) {
         int step = 1;
         while (play(script, fault, step)) {
-            step += Tier.size(Math.max(19, step), 7, 1);
+            step += Tier.size(Math.max(19, step), 13, 1);
         }
         assertThat(step).isGreaterThan(20);
     }

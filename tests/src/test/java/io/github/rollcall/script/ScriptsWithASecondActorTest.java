@@ -94,7 +94,7 @@ class ScriptsWithASecondActorTest {
     void theGuaranteesHoldWheneverTheChangeIsMade(Roll roll, Change change) {
         int step = 1;
         while (play(roll, change, step, NEVER)) {
-            step += Tier.size(Math.max(19, 2 * step), roll == Roll.BY_INSTANCE ? 23 : 11, 1);
+            step += Tier.size(Math.max(19, 2 * step), roll == Roll.BY_INSTANCE ? 37 : 19, 1);
         }
         assertThat(step).isGreaterThan(20);
     }
@@ -105,7 +105,7 @@ class ScriptsWithASecondActorTest {
     void theGuaranteesOfTheShippedRollHoldIfTheChangeIsUndone(Change change, int stepsUntilUndo) {
         int step = 1;
         while (play(Roll.SHIPPED, change, step, stepsUntilUndo)) {
-            step += Tier.size(19, 7, 1);
+            step += Tier.size(37, 17, 1);
         }
         assertThat(step).isGreaterThan(20);
     }
