@@ -11,6 +11,7 @@ import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
+import io.github.rollcall.script.Registration;
 import io.github.rollcall.script.SimulatedScripts;
 import io.github.rollcall.script.SimulatedScripts.Result;
 import io.github.rollcall.tool.RollcallException;
@@ -346,5 +347,121 @@ class FleetCommandsTest {
         exits(0, commands -> commands.putBack(List.of("web-1"), false));
         aws.group("web").instance("i-2").launch();
         assertThat(exits(0, roll("tg/web", "true"))).containsOnlyOnce("has ELB health checks");
+    }
+
+    @Test
+    void severalHostsLeaveTogetherOrNotAtAll() {
+        assertThat(exits(75, commands -> commands.takeOut(List.of("web-1", "web-2", "web-3"), "", false, NO_STORE)))
+                .contains("i-1:8080, i-2:8080, i-3:8080 is the last healthy member");
+        assertOnlyReads();
+
+        exits(0, commands -> commands.takeOut(List.of("web-1", "10.0.0.2", "i-1"), "", false, NO_STORE));
+
+        assertThat(printed()).containsExactly("i-1 (web-1, 10.0.0.1) is out", "i-2 (web-2, 10.0.0.2) is out");
+        assertThat(aws.calls("DeregisterTargets")).hasSize(1);
+        exits(0, commands -> commands.putBack(List.of("web-1", "web-2", "i-2"), false));
+        assertThat(printed()).hasSize(2).allMatch(line -> line.contains("is back"));
+        assertThat(aws.calls("RegisterTargets")).hasSize(1);
+    }
+
+    @Test
+    void aStoppedHostIsNamedImmediatelyAndDoesNotHoldUpTheOthers() {
+        exits(0, commands -> commands.takeOut(List.of("web-1", "web-2"), "", false, NO_STORE));
+        aws.notRunning("i-1").instance("i-1").state("stopped");
+        Duration before = aws.elapsed();
+
+        assertThat(exits(75, commands -> commands.putBack(List.of("web-1"), false)))
+                .contains("because it is stopped; start it");
+        assertThat(aws.elapsed()).isEqualTo(before);
+        exits(75, commands -> commands.putBack(List.of("web-1", "web-2"), false));
+
+        assertThat(printed()).singleElement().asString().startsWith("i-2 (web-2, 10.0.0.2) is back");
+        assertThat(aws.instance("i-1").cordons()).singleElement().matches(Cordon::coversInstance);
+    }
+
+    private void missARoll() {
+        exits(0, commands -> commands.takeOut(List.of("web-1"), "bad disk", false, NO_STORE));
+        assertThat(world.rollAs(COLLEAGUE, "tg/web", TIMEOUT, _ -> {}).exit()).isZero();
+    }
+
+    @Test
+    void aHostThatMissedARollReturnsOnlyAfterItHasHadTheCommand() {
+        missARoll();
+        exits(0, commands -> commands.takeOut(List.of("web-1"), "forensics", false, NO_STORE));
+
+        exits(75, commands -> commands.putBack(List.of("web-1"), false), "--dry-run");
+        assertThat(exits(75, commands -> commands.putBack(List.of("web-1"), false)))
+                .contains(
+                        "missed the roll of tg/web by colleague",
+                        "rollcall roll tg/web --only i-1",
+                        "--accept-missed-roll");
+        exits(75, roll("tg/web", "false", "--only=i-1"));
+        exits(75, commands -> commands.putBack(List.of("web-1"), false));
+        exits(0, roll("tg/web", "echo {} >>LOG", "--only=i-1"));
+
+        assertThat(folder.resolve("log")).hasContent("i-1");
+        assertThat(web.state("i-1")).isEqualTo(State.ABSENT);
+        exits(0, commands -> commands.putBack(List.of("web-1"), false));
+        assertThat(web.state("i-1")).isEqualTo(State.HEALTHY);
+        assertThat(aws.instance("i-1").tags()).containsOnlyKeys("Name");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMissedRollIsOnlyAWarningIfItIsAcceptedAndInAScript(boolean isScript) {
+        missARoll();
+
+        String log = isScript
+                ? world.run(rc -> rc.putBack("i-1")).err()
+                : exits(0, commands -> commands.putBack(List.of("web-1"), true));
+
+        assertThat(log).contains("warning: missed the roll of tg/web");
+        assertThat(web.state("i-1")).isEqualTo(State.HEALTHY);
+        assertThat(aws.instance("i-1").tags()).containsOnlyKeys("Name");
+    }
+
+    @Test
+    void aRollThatReleasedNothingOrDidNotSelectTheHostIsNotMissed() {
+        exits(0, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE));
+
+        exits(75, roll("tg/web", "false"));
+        exits(0, roll("tg/web", "true", "--except=web-1"));
+
+        exits(0, commands -> commands.putBack(List.of("web-1"), false));
+    }
+
+    @Test
+    void aMissedRollThatCannotBeRecordedIsAWarning() {
+        exits(0, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE));
+        aws.fail(request -> request.toString().contains(":missed"), "AccessDenied");
+
+        assertThat(exits(0, roll("tg/web", "true"))).containsOnlyOnce("cannot record that it has missed this roll");
+    }
+
+    @Test
+    void takeOutDrainsPrefixesAndPeeredAddressesButOnlyNamesAStranger() {
+        aws.instance("i-9").addresses("10.9.0.5").inVpc("vpc-peered");
+        aws.instance("i-1").prefixes("10.0.1.16/28");
+        Balancer pods = aws.ipTargetGroup("pods").with("10.0.1.17", "10.0.0.2");
+        Balancer peers = aws.ipTargetGroup("peers").outsideVpc("10.9.0.5").with("10.9.0.5", "10.0.0.2");
+        Balancer local = aws.ipTargetGroup("local").with("10.9.0.5", "10.0.0.2");
+
+        String log = exits(0, commands -> commands.takeOut(List.of("i-9", "10.0.1.17"), "", false, NO_STORE));
+
+        assertThat(List.of(pods.state("10.0.1.17"), peers.state("10.9.0.5"), web.state("i-1")))
+                .containsOnly(State.ABSENT);
+        assertThat(local.state("10.9.0.5")).isEqualTo(State.HEALTHY);
+        assertThat(log).containsPattern("tg/local: warning: has an address of i-9, .* member=10.9.0.5");
+        assertThat(world.open().registrations("i-1")).map(Registration::id).contains("10.0.1.17");
+        exits(0, commands -> commands.putBack(List.of("i-9", "i-1"), false));
+        assertThat(List.of(pods.state("10.0.1.17"), peers.state("10.9.0.5"))).containsOnly(State.HEALTHY);
+    }
+
+    @Test
+    void takeOutNamesItsWaitsForAPartnerAndForTheCordon() {
+        aws.targetGroup("pair").with("i-1").healthyAfter(Duration.ofSeconds(30)).register(new Member("i-9", 8080));
+
+        assertThat(exits(0, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE)))
+                .containsSubsequence("waiting for another member", "waiting for the cordon", "waiting for the drain");
     }
 }

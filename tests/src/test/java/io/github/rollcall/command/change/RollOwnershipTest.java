@@ -1,0 +1,203 @@
+package io.github.rollcall.command.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.aws.Balancer.State;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.script.SimulatedScripts;
+import io.github.rollcall.script.SimulatedScripts.Result;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a roll does if its cordon is taken over, cannot be read or cannot be renewed. */
+class RollOwnershipTest extends RollScene {
+    private final SuspendableClock laptop = new SuspendableClock(world.simulation);
+    private int callsAtWaking;
+
+    private void suspend(int seconds, Runnable meanwhile) {
+        laptop.suspend(() -> {
+            sleep(seconds);
+            meanwhile.run();
+            callsAtWaking = aws.calls(StrictAws.ANY).size();
+        });
+    }
+
+    private void colleagueRolls() {
+        ends(0, new SimulatedRoll(world).as(COLLEAGUE).run("tg/web"));
+    }
+
+    private List<String> changesAfterWaking() {
+        List<StrictAws.Call> calls = aws.calls(StrictAws.ANY);
+        return calls.subList(callsAtWaking, calls.size()).stream()
+                .filter(call -> call.caller().equals(SimulatedScripts.OPERATOR))
+                .map(StrictAws.Call::operation)
+                .filter(name -> !name.startsWith("Describe"))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRollThatSleptDuringItsCommandLeavesTheHostToTheColleague(boolean fails) {
+        String log = ends(
+                75,
+                roll(
+                                _ -> {
+                                    suspend(120, this::colleagueRolls);
+                                    return 30;
+                                },
+                                id -> failOn(fails ? id : "", id))
+                        .clock(laptop::of)
+                        .run("tg/web"));
+
+        assertThat(changesAfterWaking()).isEmpty();
+        assertThat(log)
+                .contains("tg/web: warning: was deregistered by this run", "is no longer under this roll's cordon");
+        assertAllServeWithoutTags();
+    }
+
+    /** The colleague is done within the time for which the roll trusts its own writes, by the clock that has stopped. */
+    @ParameterizedTest
+    @ValueSource(strings = {"CreateTags", "DeregisterTargets", "RegisterTargets"})
+    void aRollThatSleptRightAfterAChangeMakesNoOther(String operation) {
+        aws.afterEachCall(call -> {
+            if (call.operation().equals(operation) && aws.calls(operation).size() == 1) {
+                suspend(120, this::colleagueRolls);
+            }
+        });
+
+        ends(75, roll().clock(laptop::of).run("tg/web"));
+
+        assertThat(changesAfterWaking()).isEmpty();
+        assertAllServeWithoutTags();
+    }
+
+    @Test
+    void aRollThatWakesDuringAColleaguesTurnOnItsHostGivesWay() {
+        List<Supplier<Result>> script = new ArrayList<>();
+        after(
+                20,
+                () -> suspend(120, () -> {
+                    script.add(world.start(COLLEAGUE, Duration.ZERO, rc -> rc.whileOut("i-1", () -> {})));
+                    sleep(5);
+                }));
+
+        ends(75, roll().clock(laptop::of).run("tg/web"));
+
+        ends(0, script.getFirst().get());
+        assertThat(deployed).isEmpty();
+        assertThat(changesAfterWaking()).isEmpty();
+        assertAllServeWithoutTags();
+    }
+
+    @Test
+    void aRollThatWakesWhileAnotherWorksOnOtherHostsStops() {
+        CompletableFuture<Result> other = new CompletableFuture<>();
+        after(
+                20,
+                () -> suspend(120, () -> {
+                    world.simulation
+                            .host()
+                            .start(
+                                    COLLEAGUE,
+                                    () -> other.complete(new SimulatedRoll(world)
+                                            .as(COLLEAGUE)
+                                            .run("tg/web", "--except=i-1")));
+                    sleep(20);
+                }));
+
+        assertThat(ends(75, roll().clock(laptop::of).run("tg/web"))).contains("still running");
+
+        assertThat(world.simulation.runUntil(other::isDone, Duration.ofHours(1)))
+                .isTrue();
+        ends(0, other.join());
+        assertThat(deployed).isEmpty();
+        assertAllServeWithoutTags();
+    }
+
+    @Test
+    void aRollThatNobodyHasTakenOverContinuesAfterItsSleep() {
+        after(20, () -> suspend(3_600, () -> {}));
+
+        ends(0, roll().clock(laptop::of).run("tg/web"));
+
+        assertThat(deployed).isEqualTo(HOSTS);
+        assertAllServeWithoutTags();
+    }
+
+    @Test
+    void aPutBackThatAwsShowsLateIsSeenBeforeTheCommand() {
+        aws.lag(Duration.ofSeconds(9));
+        List<Supplier<Result>> back = new ArrayList<>();
+        after(
+                20,
+                () -> suspend(120, () -> {
+                    back.add(world.start(COLLEAGUE, Duration.ZERO, rc -> rc.putBack("i-1")));
+                    sleep(1);
+                }));
+
+        ends(75, roll().clock(laptop::of).run("tg/web"));
+
+        ends(0, back.getFirst().get());
+        assertThat(deployed).isEmpty();
+        assertThat(web.state("i-1")).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void aBlockThatHasLostItsCordonDoesNotDeregisterItsMemberAgain() {
+        ends(
+                3,
+                world.run(rc -> rc.whileOut("i-1", () -> {
+                    aws.instance("i-1").deleteCordons();
+                    web.register(member("i-1"));
+                    sleep(60);
+                    throw new RollcallException(3, "no disk");
+                })));
+
+        assertThat(web.state("i-1")).isEqualTo(State.HEALTHY);
+        assertThat(aws.instance("i-1").cordons()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 25})
+    void anUnreadableEc2BlocksTheDeregistrationAndTheCommand(int from) {
+        after(from, () -> aws.fail("DescribeInstances", "ServiceUnavailable", Duration.ofMinutes(3)));
+
+        ends(
+                0,
+                roll(_ -> assertThat(aws.elapsed()).isGreaterThan(Duration.ofMinutes(3)))
+                        .run("tg/web", "--only=i-1"));
+
+        assertThat(times("DeregisterTargets").getFirst() > 180).isEqualTo(from < 10);
+    }
+
+    @Test
+    void anUnreadableEc2DoesNotBlockTheUndoingOfADrain() {
+        after(25, () -> aws.fail("DescribeInstances", "ServiceUnavailable", Duration.ofDays(1)));
+
+        ends(69, roll().run("tg/web"));
+
+        assertThat(deployed).isEmpty();
+        assertThat(web.state("i-1")).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void aFailingRenewalIsOneWarning() {
+        web.deregistrationDelay(Duration.ofMinutes(5));
+        after(12, () -> aws.fail("CreateTags", "ServiceUnavailable", Duration.ofSeconds(310)));
+
+        String log = ends(
+                0,
+                roll(_ -> assertThat(aws.elapsed()).isLessThan(Duration.ofSeconds(315)))
+                        .run("tg/web", "--only=i-1"));
+
+        assertThat(log).containsOnlyOnce("warning: cannot renew the cordon");
+        assertAllServeWithoutTags();
+    }
+}
