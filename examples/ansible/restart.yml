@@ -1,9 +1,9 @@
 ---
 # Restarts nginx on one host at a time, and stops at a host that does not return to its load balancers:
 #   ansible-playbook -i inventory examples/ansible/restart.yml
-# For a new release or a backend's upgrade, use deploy.yml instead, which takes each host out before its files change.
+# For a new release or a backend's upgrade, follow docs/guides/deploy.md instead, which takes each host out before its files change.
 # This play also starts the unit on a host on which somebody has stopped it.
-# A cordoned host, such as one that deploy.yml has left out, is restarted and stays out.
+# A cordoned host, such as one that a roll has left out, is restarted and stays out.
 # To require another healthy target before each restart, add -e restart_target_group=NAME.
 # That needs the AWS CLI on the control node. For a classic load balancer, set restart_count_healthy to a command that prints
 # the number of instances in service.

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -52,7 +52,7 @@ public final class TrafficBalancer implements AutoCloseable {
     private Duration delay = Duration.ZERO;
     private Optional<Duration> propagation = Optional.empty();
     private int turn;
-    private IntPredicate failingPorts = port -> false;
+    private Predicate<Member> isFailing = _ -> false;
 
     /** Starts it, and makes the proxy send it the registration and health calls of every target group. */
     public TrafficBalancer(AwsProxy aws) {
@@ -99,17 +99,22 @@ public final class TrafficBalancer implements AutoCloseable {
 
     /** Shows every registered member as unhealthy. They still get requests, because AWS then fails open. */
     public synchronized void failHealthChecks() {
-        failingPorts = port -> true;
+        isFailing = _ -> true;
     }
 
     /** Like {@link #failHealthChecks}, but only for the members on this port. */
     public synchronized void failHealthChecksOn(int wrongPort) {
-        failingPorts = port -> port == wrongPort;
+        isFailing = member -> member.port == wrongPort;
+    }
+
+    /** Like {@link #failHealthChecks}, but only for the instances whose IDs match at the time of a read. */
+    public synchronized void failHealthChecksOf(Predicate<String> ids) {
+        isFailing = member -> ids.test(member.id);
     }
 
     /** Undoes {@link #failHealthChecks}. */
     public synchronized void passHealthChecks() {
-        failingPorts = port -> false;
+        isFailing = _ -> false;
     }
 
     /** Returns the URL for clients. A request gets status 502 if its member does not respond, or 503 without members. */
@@ -231,7 +236,7 @@ public final class TrafficBalancer implements AutoCloseable {
             health = "<State>draining</State><Reason>Target.DeregistrationInProgress</Reason>";
         } else if (isPending(registeredAt, member)) {
             health = "<State>initial</State><Reason>Elb.RegistrationInProgress</Reason>";
-        } else if (failingPorts.test(member.port)) {
+        } else if (isFailing.test(member)) {
             health = "<State>unhealthy</State><Reason>Target.FailedHealthChecks</Reason>";
         }
         return "<member><Target><Id>%s</Id><Port>%d</Port></Target><TargetHealth>%s</TargetHealth></member>"

@@ -2,8 +2,10 @@ package io.github.rollcall.install.boot;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -30,6 +32,15 @@ enum Ansible {
     /** Returns one of Ansible's commands, which keeps its own files in {@code home}. */
     ToolRunner command(String name, Path home) {
         return command(Path.of(prefix, "bin", name), home);
+    }
+
+    /** Writes {@code home/bin/ansible-playbook}, which keeps its files in {@code home} and leaves no ssh process running. */
+    void providePlaybookCommand(Path home) throws IOException {
+        String python = this == DEBIAN ? "PYTHONPATH=" + prefix + "/lib/python3/dist-packages /usr/bin/python3" : "";
+        Programs.write(
+                Files.createDirectories(home.resolve("bin")).resolve("ansible-playbook"),
+                "#!/bin/sh\nexec env HOME=%s LC_ALL=C.UTF-8 ANSIBLE_SSH_ARGS=-C %s %s/bin/ansible-playbook \"$@\"\n"
+                        .formatted(home, python, prefix));
     }
 
     /** Returns the command that runs a program with this version's modules, and with {@code home/bin} on its PATH. */

@@ -57,6 +57,7 @@ class EtcdClusterGuideTest extends GuideScene {
                     .as("port %d without a certificate", port)
                     .isNotZero();
         }
+        rebootInTurn(founders);
 
         guide.run(workstation, "terminate-instances");
         List<Instance> replacements = fleet.inService();
@@ -68,6 +69,16 @@ class EtcdClusterGuideTest extends GuideScene {
         replaceTheCa(replacements.stream().map(Instance::guest).toList(), client);
         followDns(client, zone, replacements);
         guide.await(client, "etcdctl get drill");
+    }
+
+    /** Follows the guide for deployments. The cluster must be complete afterwards. */
+    private void rebootInTurn(List<Instance> nodes) throws IOException, InterruptedException {
+        Guide deployments = guide("deploy.md");
+        provideRollcall(workstation.bin(), workstation.aws());
+
+        new SshAccess(fleet, workstation, nodes).whileRebooting(() -> deployments.run(workstation, "asg/etcd"));
+
+        nodes.getFirst().guest().sh("set -a; . /etc/default/etcd-in-group; etcdctl endpoint health --cluster");
     }
 
     /** Follows the recovery page's steps for an expired CA. The old CA is still valid, but the client stops trusting it. */

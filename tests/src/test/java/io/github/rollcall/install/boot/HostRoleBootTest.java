@@ -3,7 +3,6 @@ package io.github.rollcall.install.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
@@ -33,12 +32,6 @@ class HostRoleBootTest extends HostRoleScene {
     private static final String JOB = "CLUSTERCRON_FLEET=elb web\nCLUSTERCRON_COMMAND=/bin/true";
     private static final String TIMER = "clustercron@report.timer";
     private static final int WRONG_PORT = 81;
-
-    /** {@code rollcall} searches the whole region, so it must not find the target groups of other tests. */
-    @Override
-    Moto account() {
-        return closedAfterwards(Moto.start());
-    }
 
     private static String unit(String name, String settings) {
         return "- name: " + name + "\n  settings: |\n" + settings.indent(4);
@@ -76,7 +69,7 @@ class HostRoleBootTest extends HostRoleScene {
 
     @Test
     @Tag(Tier.LONG)
-    void thePlaybooksRestartAndDeployOneHostAtATime() throws IOException {
+    void thePlaybookRestartsOneHostAtATime() throws IOException {
         open(Ansible.DEBIAN, "elb-presence");
         addWebHost();
         addWebHost();
@@ -84,9 +77,6 @@ class HostRoleBootTest extends HostRoleScene {
         Client client = new Client();
 
         aRestartWaitsForEachHost();
-        provideRollcall(folder.resolve("bin"), aws.url());
-        aFailedDeploymentKeepsItsHostOut();
-        aDeploymentEndsNoOtherCordon();
 
         assertThat(client.finish()).containsOnly(200);
     }
@@ -101,56 +91,6 @@ class HostRoleBootTest extends HostRoleScene {
         succeeds(restart);
         assertThat(onEachHost("systemctl is-active " + PRESENCE)).containsOnly("active");
         assertThat(invocations("nginx")).doesNotContainAnyElementsOf(servers);
-    }
-
-    /** The second host fails, so the next run must start with it. The first host would be refused as the last healthy one. */
-    private void aFailedDeploymentKeepsItsHostOut() throws IOException {
-        String[] release = tasks("- shell: systemctl restart nginx\n- shell: test -e /run/repaired\n");
-        List<String> ids = onEachHost("cat " + INSTANCE_ID);
-        List<String> servers = invocations("nginx");
-
-        aws.refuse("DescribeInstances", AwsProxy.ALWAYS);
-        assertThat(fails(deploy(), release)).containsPattern("Read the cordons.*\nfatal");
-        aws.heal();
-        assertThat(invocations("nginx")).isEqualTo(servers);
-
-        hosts.get(0).sh("touch /run/repaired");
-        assertThat(fails(deploy(), release)).containsPattern("fatal: \\[host2.*/run/repaired");
-        hosts.get(1).awaitActive(PRESENCE);
-        assertThat(invocations("nginx")).doesNotContainAnyElementsOf(servers);
-        assertThat(balancer.registered()).singleElement().asString().startsWith(ids.get(0));
-
-        hosts.get(1).sh("touch /run/repaired");
-        succeeds(deploy(), release);
-        assertThat(balancer.registered()).hasSize(2);
-    }
-
-    /** The first host is taken out during its deployment. The second host is then the last healthy one. */
-    private void aDeploymentEndsNoOtherCordon() throws IOException {
-        String stays = "host1 stays out, because it is cordoned by";
-        String refused = "Drain the instance.*\nfatal: \\[host2";
-        List<String> ids = onEachHost("cat " + INSTANCE_ID);
-        String[] release = tasks("""
-                - shell: echo deployed >>/run/deployments
-                - command: rollcall take-out %s --reason repair
-                  delegate_to: localhost
-                  become: false
-                """.formatted(ids.get(0)));
-
-        for (int run = 0; run < 2; run++) {
-            assertThat(fails(deploy(), release)).contains(stays).containsPattern(refused);
-            assertThat(onEachHost("cat /run/deployments || true")).containsExactly("deployed", "");
-            assertThat(balancer.registered()).singleElement().asString().startsWith(ids.get(1));
-        }
-    }
-
-    private static String deploy() throws IOException {
-        return Files.readString(EXAMPLES.resolve("deploy.yml"));
-    }
-
-    /** Returns the options that make {@code deploy.yml} run these tasks. */
-    private String[] tasks(String tasks) throws IOException {
-        return new String[] {"-e", "deploy_tasks=" + Files.writeString(folder.resolve("release.yml"), tasks)};
     }
 
     /** The play has no {@code serial}, and the hosts take no turns, so only the role keeps one host in service. */

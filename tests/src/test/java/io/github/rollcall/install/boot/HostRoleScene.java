@@ -28,7 +28,6 @@ abstract class HostRoleScene extends TurnScene {
     static final String CURRENT = ToolRunner.version();
     static final String NEXT = "99.0.0";
     static final String PRESENCE = "elb-presence@nginx";
-    static final String INSTANCE_ID = "/var/lib/cloud/data/instance-id";
     static final Path EXAMPLES = ToolRunner.root().resolve("examples/ansible");
 
     private static final String PREPARE_HOST = """
@@ -92,9 +91,7 @@ abstract class HostRoleScene extends TurnScene {
 
     /** Boots a host with nginx. */
     Guest addWebHost() throws IOException {
-        String id = moto.instance().instanceId();
-        // cloud-init writes this file on EC2.
-        Guest guest = addHost(guest(id, "192.0.2." + (10 + hosts.size())).write(INSTANCE_ID, id + "\n"));
+        Guest guest = addHost(guest(moto.instance().instanceId(), "192.0.2." + (10 + hosts.size())));
         guest.sh("apt-get update; apt-get install -y nginx");
         return guest;
     }

@@ -2,36 +2,25 @@ package io.github.rollcall.install.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.install.boot.Fleet.Instance;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Follows the guide for a web group, on two instances that already serve real requests. */
-class WebGroupGuideTest extends GuideScene {
-    private static final String INSTALL_NGINX = "/var/lib/cloud/scripts/per-boot/nginx";
+class WebGroupGuideTest extends WebGroupScene {
     private static final String HOOK_OPTIONS = "--launch-hook";
 
     private static final String UNIT_STATUS = "systemctl show --value -p StatusText " + WebScene.UNIT;
 
-    /** The host cannot serve for a while, and a restart of nginx must not register it. */
-    private static final String DEPLOYMENT = "sudo systemctl stop nginx; sleep 2; sudo systemctl restart nginx;"
-            + " sudo systemctl start " + WebScene.UNIT + "; " + UNIT_STATUS + " | grep cordoned";
-
     @Test
     void anAttachedGroupLosesNoRequestInTheInstallationOrARestart() throws Exception {
-        List<Instance> instances = startServing();
-        onWorkstation(
-                "aws autoscaling attach-load-balancer-target-groups --auto-scaling-group-name web --target-group-arns "
-                        + targetGroup());
+        List<Instance> instances = startServing("web-group.md");
+        attachTheTargetGroup();
         leaveElbHealthChecks();
-        provideRollcall(workstation.bin(), workstation.aws());
-        provideSsh(instances);
         List<String> servers = nginxProcesses(instances);
         List<Integer> statuses = sendRequests();
         String restart = guide.block("systemctl restart nginx\n").commands();
@@ -53,13 +42,8 @@ class WebGroupGuideTest extends GuideScene {
         instances.forEach(instance -> instance.guest().awaitActive(WebScene.UNIT));
         assertThat(nginxProcesses(instances)).doesNotContainAnyElementsOf(servers);
         instances.forEach(instance -> assertThat(journal(instance)).contains("tg/web: deregistered"));
-        servers = nginxProcesses(instances);
 
         fleet.balancer().deregistrationDelay(Duration.ofSeconds(5));
-        assertAFailedDeploymentStopsAtItsHost(instances);
-        deploy(DEPLOYMENT, 0);
-        assertThat(nginxProcesses(instances)).doesNotContainAnyElementsOf(servers);
-        assertThat(fleet.balancer().registered()).hasSize(2);
         keepOutThroughARestartAndAReboot(instances.get(0), restart, UNIT_STATUS);
         fleet.balancer().deregistrationDelay(Duration.ofMinutes(5));
         assertThat(statuses).containsOnly(200);
@@ -78,16 +62,17 @@ class WebGroupGuideTest extends GuideScene {
         guide.run(workstation, "uniq -c");
         assertKillLosesNothing(interrupted, statuses);
         fleet.balancer().deregistrationDelay(Duration.ZERO);
-        servers = nginxProcesses(instances.subList(0, 1));
-        deploy(DEPLOYMENT, 75);
-        assertThat(nginxProcesses(instances.subList(0, 1))).isEqualTo(servers);
+        ToolRunner.Run roll = workstation.run(
+                "rollcall roll tg/web --only " + instances.get(0).id() + " -- echo ran");
+        assertThat(roll.exit()).as("%s", roll).isEqualTo(75);
+        assertThat(roll.out()).as("the last healthy host has no turn").doesNotContain("ran\n");
         assertThat(statuses).containsOnly(200);
         guide.assertFollowedBefore(HOOK_OPTIONS);
     }
 
     @Test
     void withHooksAScaleInAndASpotInterruptionLoseNoRequest() throws Exception {
-        List<Instance> instances = startServing();
+        List<Instance> instances = startServing("web-group.md");
         Instance scaledIn = instances.get(0);
         Instance interrupted = instances.get(1);
         List<Integer> statuses = sendRequests();
@@ -122,55 +107,6 @@ class WebGroupGuideTest extends GuideScene {
         guide.assertFollowedAfter(HOOK_OPTIONS);
     }
 
-    private void assertAFailedDeploymentStopsAtItsHost(List<Instance> instances) {
-        deploy("touch /run/deployed; sudo systemctl restart nginx; false; touch /run/continued", 75);
-
-        List<Instance> untouched = instances.stream()
-                .filter(instance ->
-                        instance.guest().run("test -e /run/deployed").exit() != 0)
-                .toList();
-        assertThat(untouched).hasSize(1);
-        for (Instance instance : instances) {
-            instance.guest().sh("test ! -e /run/continued");
-            instance.guest().awaitActive(WebScene.UNIT);
-        }
-        assertThat(fleet.balancer().registered())
-                .containsExactly(untouched.getFirst().id() + ":80");
-    }
-
-    private void deploy(String commands, int exit) {
-        guide.with("COMMANDS", commands).run(workstation, "rollcall roll", exit);
-    }
-
-    /** Creates a group without Rollcall, whose instances are registered with AWS's default deregistration delay. */
-    private List<Instance> startServing() throws Exception {
-        open(
-                "web-group.md",
-                "web",
-                guest -> guest.program(
-                                INSTALL_NGINX,
-                                "#!/bin/sh -e\napt-get update\napt-get install -y nginx\nsystemctl start nginx\n")
-                        .program("/usr/local/bin/sudo", "#!/bin/sh\nexec \"$@\"\n"));
-        release("elb-presence");
-        List<Instance> instances = fleet.resize(2).instances();
-        for (Instance instance : instances) {
-            instance.guest().sh(INSTALL_NGINX);
-            onWorkstation("aws elbv2 register-targets --target-group-arn " + targetGroup() + " --targets Id="
-                    + instance.id());
-        }
-        fleet.balancer().deregistrationDelay(Duration.ofSeconds(300)).propagation(Duration.ofSeconds(3));
-        guide.with("LOAD_BALANCER_URL", fleet.balancer().url().toString());
-        return instances;
-    }
-
-    private String targetGroup() {
-        return moto.elbv2
-                .describeTargetGroups(r -> r.names("web"))
-                .targetGroups()
-                .get(0)
-                .targetGroupArn();
-    }
-
     /** Gives the group ELB health checks, and runs the remedies to which the guide links. */
     private void leaveElbHealthChecks() throws IOException {
         Guide remedies = guide("../lifecycle.md");
@@ -201,34 +137,9 @@ class WebGroupGuideTest extends GuideScene {
                 .contains("TargetGroup\ttargetgroup/web/", "LoadBalancer\tapp/web/");
     }
 
-    /** Replaces ssh with a script that runs the command in a guest. */
-    private void provideSsh(List<Instance> instances) throws IOException {
-        String cases = instances.stream()
-                .map(instance -> "%s) exec '%s' bash -c \"$2\" ;;\n"
-                        .formatted(
-                                instance.guest().address(),
-                                String.join("' '", instance.guest().enter().words())))
-                .collect(Collectors.joining());
-        Programs.write(workstation.bin().resolve("ssh"), "#!/bin/sh\ncase $1 in\n" + cases + "esac\nexit 255\n");
-    }
-
     private void writeTheUserData() {
         guide.save(workstation, "#!/bin/sh", "setup.sh");
         guide.run(workstation, "create-launch-template-version");
-    }
-
-    /** Returns the report of the check on the first instance. */
-    private String installAndCheck(List<Instance> instances) {
-        for (Instance instance : instances) {
-            guide.save(instance.guest(), "#!/bin/sh", "setup.sh");
-            guide.run(instance.guest(), "$ sh setup.sh");
-        }
-        String report = guide.run(instances.get(0).guest(), "--check-unit");
-        for (Instance instance : instances) {
-            guide.run(instance.guest(), "--status");
-            instance.guest().awaitActive(WebScene.UNIT);
-        }
-        return report;
     }
 
     private static void assertKillLosesNothing(Instance instance, List<Integer> statuses) {
