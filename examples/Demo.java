@@ -110,7 +110,7 @@ class Demo extends Tool {
                 .row("etcd-aws-cluster", "The group forms an etcd cluster and survives a total loss.")
                 .row("etcd-presence", "The ports of running containers are in etcd.")
                 .row("lbmanager", "Load balancers follow keys in etcd.")
-                .row("rollcall", "An operator finds two problems, and keeps a node out."));
+                .row("rollcall", "An operator finds problems, keeps a node out, and deploys."));
         Lab.Started started = lab.start();
         Fleet fleet = started.fleet();
         ClusterParts cluster = new ClusterParts(page, commands, fleet, lab.jbang());

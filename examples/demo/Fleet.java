@@ -1,7 +1,11 @@
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.tool.TextTable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -57,6 +61,16 @@ final class Fleet {
             s3.createBucket(r -> r.bucket(name));
         }
         return name;
+    }
+
+    /** Writes an executable file that is removed with the demo, and returns its path. */
+    Path addProgram(String name, String text) {
+        try {
+            Path file = Files.writeString(lab.resolve(name), text);
+            return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Adds an empty classic load balancer. */

@@ -1,3 +1,4 @@
+import io.github.rollcall.tool.ExitCode;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -5,6 +6,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class OperatorParts {
     private static final String GROUP = "site";
+
+    /** Stands for a deployment through SSH. Its arguments are the instance's ID and the release. */
+    private static final String DEPLOY = """
+            #!/bin/sh
+            if [ "$2" = 2.0 ]; then
+              echo "release $2 does not start on $1" >&2
+              exit 1
+            fi
+            echo "release $2 is running on $1"
+            """;
 
     private final Page page;
     private final Commands commands;
@@ -21,7 +32,7 @@ final class OperatorParts {
     void findFaultsAndKeepOut() {
         List<Node> nodes = fleet.nodes();
         Node first = nodes.get(0);
-        String presence = jbang + " elb-presence --target-group " + GROUP;
+        String presence = jbang + " elb-presence --target-group " + GROUP + ":8000";
         String daemonCommand = presence + " --drain-timeout 5s";
         fleet.addTargetGroup(GROUP);
         fleet.addListener(GROUP);
@@ -41,7 +52,22 @@ final class OperatorParts {
         page.text("Any colleague can put it back:");
         commands.run(fleet.laptop(), jbang + " rollcall put-back " + Fleet.nameTag(first));
         page.table(fleet.table());
+
+        rollReleases();
         daemon.end();
+    }
+
+    private void rollReleases() {
+        String roll = jbang + " rollcall roll tg/" + GROUP + " --parallel 2 --keep-others -- \\\n    "
+                + Commands.quoted(fleet.addProgram("deploy", DEPLOY)) + " {} ";
+        page.text(
+                "A roll deploys a release while each node is out of service. `--keep-others` leaves its other"
+                        + " ports in their load balancers. The first node has its turn alone, so a bad release reaches only that node, which stays out:");
+        commands.runFailing(fleet.laptop(), roll + "2.0", ExitCode.TEMPORARY);
+        page.table(fleet.table());
+        page.text("The roll of the corrected release starts with that node, and then changes two nodes at once:");
+        commands.run(fleet.laptop(), roll + "2.1");
+        page.table(fleet.table());
     }
 
     private void findFaults(Node master, Node stopped) {

@@ -134,12 +134,21 @@ class DemoTest {
         assertThat(shown("lbmanager: ")).contains("shop");
 
         awaitPart(demo.out().split(WAITING, -1).length);
-        String[] operator = shown("rollcall: ").split("The node stays out|Any colleague", -1);
+        String[] operator = shown("rollcall: ")
+                .split("The node stays out|Any colleague|A roll deploys|The roll of the corrected", -1);
         assertThat(operator[0])
-                .containsPattern("tg/site:8080 +node-. \\(" + members.get(2) + ", [0-9.]+\\) .*stopped")
+                .containsPattern("tg/site:8000 +node-. \\(" + members.get(2) + ", [0-9.]+\\) .*stopped")
                 .containsPattern("job cleanup +node-. \\(" + members.get(0) + ", [0-9.]+\\) +failed");
         assertThat(operator[1]).contains("bad disk").containsPattern("(?m)" + members.get(0) + " .* -$");
         assertThat(operator[2]).contains("is back").containsPattern("(?m)" + members.get(0) + " .* registered$");
+        assertThat(operator[3])
+                .containsOnlyOnce("release 2.0 does not start")
+                .contains("(exit code 75)")
+                .containsPattern("(?m) i-\\S+ .* -$");
+        assertThat(members)
+                .allSatisfy(id -> assertThat(operator[4])
+                        .containsOnlyOnce("release 2.1 is running on " + id)
+                        .containsPattern("(?m)" + id + " .* registered$"));
         assertThat(withoutVaryingValues(demo.out())).containsSubsequence(linesInTheReadme());
 
         List<ProcessHandle> started = demo.handle().descendants().toList();
