@@ -421,11 +421,11 @@ class FleetCommandsTest {
     }
 
     @Test
-    void aRollThatReleasedNothingOrDidNotSelectTheHostIsNotMissed() {
+    void aRollThatReleasedNothingOrWasOnlyForOtherHostsIsNotMissed() {
         exits(0, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE));
 
         exits(75, roll("tg/web", "false"));
-        exits(0, roll("tg/web", "true", "--except=web-1"));
+        exits(0, roll("tg/web", "true", "--only=web-2"));
 
         exits(0, commands -> commands.putBack(List.of("web-1"), false));
     }

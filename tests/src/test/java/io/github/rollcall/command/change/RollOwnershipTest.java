@@ -58,7 +58,11 @@ class RollOwnershipTest extends RollScene {
 
         assertThat(changesAfterWaking()).isEmpty();
         assertThat(log)
-                .contains("tg/web: warning: was deregistered by this run", "is no longer under this roll's cordon");
+                .contains(
+                        "tg/web: warning: was deregistered by this run",
+                        "is no longer under this roll's cordon",
+                        "rollcall status i-1")
+                .doesNotContain("registered again", "rc.putBack");
         assertAllServeWithoutTags();
     }
 

@@ -676,4 +676,24 @@ class RollRulesTest extends RollScene {
 
         assertThat(deployed).containsExactly("i-2", "i-1", "i-3", "i-4");
     }
+
+    @Test
+    void anExceptedHostThatAFailedRollHasLeftOutMissesTheRoll() {
+        ends(75, roll(id -> failOn("i-1", id)).run("tg/web"));
+
+        ends(0, roll().run("tg/web", "--except=i-1"));
+
+        assertThat(aws.instance("i-1").cordons())
+                .singleElement()
+                .matches(cordon -> cordon.missed().isPresent());
+        ends(0, roll().run("tg/web", "--only=i-1"));
+        assertAllServeWithoutTags();
+    }
+
+    @Test
+    void theHostsOfAnUnreadableFleetAreUnfinishedAndNotSkipped() {
+        String log = ends(77, roll(_ -> aws.deny("DescribeTargetHealth")).run("tg/web"));
+
+        assertThat(log).contains("0 skipped, 4 unfinished").doesNotContain("because it was deregistered");
+    }
 }

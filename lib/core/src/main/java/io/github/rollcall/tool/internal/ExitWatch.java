@@ -97,7 +97,8 @@ public final class ExitWatch {
         if (now != Reaction.REPORT) {
             exitOnSecondSignal();
             Log.of("rollcall")
-                    .warn("interrupted; putting the members back before exiting, unless a second signal arrives");
+                    .warn(
+                            "interrupted; putting the members back unless their work has begun; a second signal exits immediately");
             stopped.join();
         }
         report.run();

@@ -211,7 +211,7 @@ final class FleetSurvey {
 
     private Optional<Verdict> deregistered(List<TurnMember> members) {
         return Optional.of(new Verdict(Standing.DEREGISTERED, "it was deregistered"))
-                .filter(_ -> terms.isBalancer()
+                .filter(_ -> view.listed(key).isPresent()
                         && members.stream()
                                 .noneMatch(member -> isInFleet(member.placement()) && member.was() != Was.ABSENT));
     }

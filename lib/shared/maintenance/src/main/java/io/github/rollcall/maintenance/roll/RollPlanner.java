@@ -461,17 +461,18 @@ final class RollPlanner {
         }
     }
 
-    /** A host has missed the roll as soon as another host has the release. */
+    /** A host that is out has missed the roll as soon as another host has the release. A roll of only other hosts does not count. */
     private List<RollPlan.Missed> missedRolls() {
         if (memory.finished.isEmpty() && !(memory.stage instanceof Stage.Ending)) {
             return List.of();
         }
-        return selected()
-                .filter(host -> !host.standing().needsTurn()
-                        && host.standing() != Standing.TERMINATING
-                        && !memory.isFinished(host))
+        return hosts.values().stream()
+                .filter(host -> terms.concerns(host)
+                        && !(terms.selects(host) && host.standing().needsTurn()))
+                .filter(host -> host.standing() != Standing.TERMINATING && !memory.isFinished(host))
                 .flatMap(host -> host.host().cordons().stream()
-                        .filter(cordon -> cordon.kind() == Kind.LASTING && cordon.coversInstance())
+                        .filter(cordon -> cordon.coversInstance()
+                                && (cordon.kind() == Kind.LASTING || view.run(cordon) == Run.ABANDONED))
                         .filter(cordon -> memory.missedBy.add(host.host().id() + " " + cordon.id()))
                         .map(cordon -> new RollPlan.Missed(host.host(), cordon.id())))
                 .toList();

@@ -70,7 +70,11 @@ public record RollTerms(
     }
 
     boolean selects(FleetHost host) {
-        return (only.isEmpty() || only.stream().anyMatch(host::isNamed))
-                && except.stream().noneMatch(host::isNamed);
+        return concerns(host) && except.stream().noneMatch(host::isNamed);
+    }
+
+    /** Returns false if {@code --only} names other hosts. */
+    boolean concerns(FleetHost host) {
+        return only.isEmpty() || only.stream().anyMatch(host::isNamed);
     }
 }

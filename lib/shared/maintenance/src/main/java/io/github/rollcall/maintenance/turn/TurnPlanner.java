@@ -76,8 +76,8 @@ public final class TurnPlanner {
                     .filter(member -> member.isOurs() && member.progress() instanceof TurnMember.Deregistered)
                     .forEach(member -> draft.warn(
                             member.placement(),
-                            "was deregistered by this run, and is now left alone; if it stays out and has no cordon: "
-                                    + PutBackAdvice.register(member.placement())));
+                            "was deregistered by this run, and is now left alone; "
+                                    + adviceAfterLoss(draft.view, member)));
             draft.turn = draft.turn.without(host);
         }
         RollcallException error = MoveDraft.temporary(
@@ -86,6 +86,14 @@ public final class TurnPlanner {
                 draft.turn.hosts().isEmpty()
                         ? draft.enter(new TurnPhase.Failed(error, Whereabouts.UNKNOWN))
                         : draft.fail(error));
+    }
+
+    private static String adviceAfterLoss(RegionSnapshot view, TurnMember member) {
+        boolean isCaredFor = DrainPlanner.traffic(view, member).isRegistered()
+                || !view.host(member.host()).cordons().isEmpty();
+        return isCaredFor
+                ? "check it with 'rollcall status " + member.host() + "'"
+                : PutBackAdvice.register(member.placement());
     }
 
     private static Optional<TurnMove> obey(MoveDraft draft) {
@@ -141,11 +149,15 @@ public final class TurnPlanner {
     }
 
     private static void warnOfRegistrations(MoveDraft draft) {
+        if (draft.holds(CordonHold.LOST)) {
+            return;
+        }
+        String work = draft.turn.terms().roll().isPresent() ? "command" : "block";
         for (TurnMember member : draft.turn.all()) {
             if (member.progress() instanceof TurnMember.Deregistered last
                     && last.sighting() != TurnMember.Sighting.REGISTERED_AGAIN
                     && DrainPlanner.traffic(draft.view, member).isRegistered()) {
-                draft.warn(member.placement(), "was registered again during the block, and may receive traffic");
+                draft.warn(member.placement(), "was registered again during the " + work + ", and may receive traffic");
                 draft.set(member.with(
                         new TurnMember.Deregistered(last.at(), last.times(), TurnMember.Sighting.REGISTERED_AGAIN)));
             }
