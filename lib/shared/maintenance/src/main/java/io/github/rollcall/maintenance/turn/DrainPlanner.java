@@ -247,7 +247,7 @@ public final class DrainPlanner {
         keep(new TurnPhase.Drained(drain));
         return cordons.unlessSearched()
                 .or(draft::unlessOwner)
-                .or(() -> cordons.awaitRivals((own, other) -> TakeoverRule.isOlder(other, own)))
+                .or(() -> cordons.awaitRivals((own, rival) -> TakeoverRule.isOlder(rival, own)))
                 .or(this::awaitYoungerRivals)
                 .or(() -> guard.lossAfterDrain(drain.partners()).map(draft::fail))
                 .orElseGet(() -> draft.order instanceof TurnOrder.Hold hold

@@ -67,19 +67,17 @@ public final class CordonLookup {
     }
 
     private synchronized void startReads(LoadBalancerId id) {
-        keys.regionsOf(id).forEach(this::read);
+        keys.regionsOf(id).forEach(region -> reads.computeIfAbsent(region, this::startRead));
     }
 
-    private CompletableFuture<CordonRead<RegionCordons>> read(String region) {
-        return reads.computeIfAbsent(region, _ -> {
-            CompletableFuture<CordonRead<RegionCordons>> read = new CompletableFuture<>();
-            threads.start("cordons", () -> read.complete(readWithRetries(region)));
-            return read;
-        });
+    private CompletableFuture<CordonRead<RegionCordons>> startRead(String region) {
+        CompletableFuture<CordonRead<RegionCordons>> read = new CompletableFuture<>();
+        threads.start("cordons", () -> read.complete(readWithRetries(region)));
+        return read;
     }
 
     private synchronized CordonRead<RegionCordons> result(String region) {
-        CordonRead<RegionCordons> result = read(region)
+        CordonRead<RegionCordons> result = reads.computeIfAbsent(region, this::startRead)
                 .completeOnTimeout(
                         CordonWarnings.noResponse(RegionCordons.NONE),
                         PendingRead.PATIENCE.toMillis(),
