@@ -28,26 +28,33 @@ final class CordonSample implements AutoCloseable {
     /** The event that left a cordon behind. */
     enum Case {
         /** {@code take-out} has succeeded. */
-        LASTING,
+        LASTING(0),
         /** A roll was killed during its command. */
-        KILLED,
+        KILLED(1),
         /** The command of a roll has failed. */
-        FAILED,
+        FAILED(2),
         /** A block of {@code onMaster} has failed while a list of members was out. */
-        JOB,
+        JOB(3),
         /** {@code put-back} has registered the member, and has timed out in the wait for its health. */
-        RETURNING;
+        RETURNING(4);
+
+        /** This is the last digit of the IDs and addresses. The recorded samples contain it, so it must not change. */
+        private final int digit;
+
+        Case(int digit) {
+            this.digit = digit;
+        }
 
         String group() {
             return name().toLowerCase(Locale.ROOT);
         }
 
         String instance() {
-            return "i-0000000000000001" + ordinal();
+            return "i-0000000000000001" + digit;
         }
 
         String peer() {
-            return "i-0000000000000002" + ordinal();
+            return "i-0000000000000002" + digit;
         }
 
         Member member() {
@@ -61,8 +68,8 @@ final class CordonSample implements AutoCloseable {
     /** Creates the region without cordons. */
     CordonSample() {
         for (Case each : Case.values()) {
-            aws.instance(each.instance()).addresses("10.0.1.1" + each.ordinal());
-            aws.instance(each.peer()).addresses("10.0.1.2" + each.ordinal());
+            aws.instance(each.instance()).addresses("10.0.1.1" + each.digit);
+            aws.instance(each.peer()).addresses("10.0.1.2" + each.digit);
             groups.put(
                     each,
                     aws.targetGroup(each.group())

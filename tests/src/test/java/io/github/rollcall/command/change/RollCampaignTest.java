@@ -127,16 +127,17 @@ class RollCampaignTest {
                 web.with(id);
                 balancers.getLast().with(id);
             }
-            release = random.nextBoolean() ? Release.GOOD : Release.values()[random.nextInt(Release.values().length)];
+            List<Release> releases = List.of(Release.values());
+            release = random.nextBoolean() ? Release.GOOD : releases.get(random.nextInt(releases.size()));
             fleet = random.nextBoolean() ? "tg/web" : "asg/web";
             isShortened = random.nextInt(3) == 0;
             options.addAll(List.of(
                     "--parallel=" + (1 + random.nextInt(4)),
                     "--timeout=4m",
                     "--drain=" + (isShortened ? "15s" : "1h")));
-            events.add(Event.values()[seed % Event.values().length]);
-            random.ints(random.nextInt(3), 0, Event.values().length)
-                    .forEach(index -> events.add(Event.values()[index]));
+            List<Event> kinds = List.of(Event.values());
+            events.add(kinds.get(seed % kinds.size()));
+            random.ints(random.nextInt(3), 0, kinds.size()).forEach(index -> events.add(kinds.get(index)));
             events.forEach(this::schedule);
             aws.afterEachCall(this::check);
             world.simulation.checkAtEveryStep(this::check);

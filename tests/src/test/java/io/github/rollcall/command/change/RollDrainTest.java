@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -118,16 +117,16 @@ class RollDrainTest extends RollScene {
     void theStartEstimatesTheDrainsUnlessTheDelayIsUnknown() {
         web.deregistrationDelay(Duration.ofMinutes(5));
         SimulatedRoll roll = roll(id -> failOn(id, id));
-        Supplier<String> heal = () -> ends(0, world.run(rc -> rc.putBack("i-1")));
+        Runnable heal = () -> ends(0, world.run(rc -> rc.putBack("i-1")));
 
         assertThat(ends(75, roll.run("tg/web")))
                 .contains("4 hosts, one at a time; the drains alone take 20m, which --parallel and --drain shorten");
-        heal.get();
+        heal.run();
         assertThat(ends(75, roll.run("tg/web", "--parallel=3")))
                 .contains("then 3 at a time; the drains alone take 10m\n");
-        heal.get();
+        heal.run();
         assertThat(ends(75, roll.run("tg/web", "--parallel=2", "--drain=30s"))).contains("the drains alone take 90s\n");
-        heal.get();
+        heal.run();
         aws.deny("DescribeTargetGroupAttributes");
         assertThat(ends(75, roll.run("tg/web"))).contains("4 hosts, one at a time\n");
     }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -27,8 +28,7 @@ class RequestSharesTest {
     private static final String OLD = "i-a";
     private static final String NEW = "i-b";
 
-    @AutoClose
-    private final InProcess.Recording log = new InProcess.Recording();
+    private final InProcess.Recording discardedLog = new InProcess.Recording();
 
     @AutoClose
     private final Simulation time = new Simulation(1);
@@ -37,6 +37,11 @@ class RequestSharesTest {
     private final SimulatedEtcd etcd = new SimulatedEtcd(time);
     private final Balancer other = aws.targetGroup("other");
     private final List<Balancer> groups = new ArrayList<>();
+
+    @AfterEach
+    void stopRecording() {
+        discardedLog.close();
+    }
 
     private static String key(String type, String name, String member) {
         return type + "/us-east-1/" + name + "/multiple/" + member;
