@@ -15,6 +15,7 @@ import io.github.rollcall.script.internal.ScriptOptions;
 import io.github.rollcall.script.internal.members.ScriptRegistrations;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
 import io.github.rollcall.tool.internal.LogQueue;
 import io.github.rollcall.tool.internal.UncaughtFailures;
