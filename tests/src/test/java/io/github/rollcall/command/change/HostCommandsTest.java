@@ -23,6 +23,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The input and the output of a roll's commands, with real processes. */
 class HostCommandsTest {
@@ -88,11 +90,12 @@ class HostCommandsTest {
                 .allSatisfy(id -> assertThat(folder.resolve(id)).hasBinaryContent(bytes));
     }
 
-    @Test
-    void aFileIsReadFromTheCallersPositionWhichDoesNotMove() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    void aFileIsReadFromTheCallersPositionWhichDoesNotMove(int limit) throws IOException {
         try (FileChannel file = FileChannel.open(Files.writeString(folder.resolve("input"), "read\nunread\n"))
                 .position(5)) {
-            assertThat(failures(commands(new CommandInput.InPlace(file, 5), "cat"), "i-1", "i-2"))
+            assertThat(failures(commands(CommandInput.of(file, limit), "cat"), "i-1", "i-2"))
                     .isEmpty();
 
             assertThat(out.toString(StandardCharsets.UTF_8).lines())
@@ -181,5 +184,23 @@ class HostCommandsTest {
                 .hasMessageStartingWith("it exited with 7: refused")
                 .hasMessageNotContaining("\033");
         assertThat(out.size() + err.size()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "version2"})
+    void aFileThatChangesDuringTheRollNeverReachesACommand(String later) throws IOException {
+        Path path = Files.writeString(folder.resolve("input"), "version1");
+        try (FileChannel file = FileChannel.open(path)) {
+            HostCommands copied = commands(CommandInput.of(file, 100), "cat >{}");
+            HostCommands large = commands(CommandInput.of(file, 1), "cat >{}");
+            assertThat(failures(copied, "i-1")).isEmpty();
+            assertThat(failures(large, "i-2")).isEmpty();
+
+            Files.writeString(path, later);
+
+            assertThat(failures(copied, "i-3")).isEmpty();
+            assertThat(folder.resolve("i-3")).hasContent("version1");
+            assertThat(failures(large, "i-4")).singleElement().asString().contains("the file has changed");
+        }
     }
 }

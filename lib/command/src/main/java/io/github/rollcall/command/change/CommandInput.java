@@ -1,6 +1,7 @@
 package io.github.rollcall.command.change;
 
 import io.github.rollcall.process.ChildProcess;
+import java.io.ByteArrayInputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -11,8 +12,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.NullMarked;
 
 /** The standard input of a roll. Every command reads it from its start. Thread-safe. */
@@ -34,11 +37,29 @@ public sealed interface CommandInput {
         int read(long position, byte[] buffer) throws IOException;
     }
 
-    /** A file is read in place, so it has no limit, and the caller's own position in it does not move. */
-    record InPlace(FileChannel file, long start) implements Repeatable {
+    /** A large file is read in place. Each command must get the bytes that the first one got. */
+    final class InPlace implements Repeatable {
+        private final FileChannel file;
+        private final long start;
+        private final long size;
+        private final Map<Long, Long> checksums = new ConcurrentHashMap<>();
+
+        private InPlace(FileChannel file) throws IOException {
+            this.file = file;
+            start = file.position();
+            size = file.size();
+        }
+
         @Override
         public int read(long position, byte[] buffer) throws IOException {
-            return file.read(ByteBuffer.wrap(buffer), start + position);
+            int count = file.read(ByteBuffer.wrap(buffer), start + position);
+            CRC32 checksum = new CRC32();
+            checksum.update(buffer, 0, Math.max(count, 0));
+            if (file.size() != size
+                    || checksums.computeIfAbsent(position, _ -> checksum.getValue()) != checksum.getValue()) {
+                throw new IOException("the file has changed during the roll");
+            }
+            return count;
         }
     }
 
@@ -67,11 +88,23 @@ public sealed interface CommandInput {
             return count;
         }
 
+        private int readSource(byte[] part) throws IOException {
+            try {
+                return source.read(part);
+            } catch (IOException e) {
+                // nohup leaves an input that cannot be read at all.
+                if (length > 0) {
+                    throw e;
+                }
+                return -1;
+            }
+        }
+
         /** Returns false at the end of the input. */
         private synchronized boolean fill(long position, int size) throws IOException {
             if (position >= length && length <= limit && !hasEnded) {
                 byte[] part = new byte[size];
-                int count = source.read(part);
+                int count = readSource(part);
                 hasEnded = count < 0;
                 if (count > 0) {
                     parts.put(length, Arrays.copyOf(part, count));
@@ -91,7 +124,20 @@ public sealed interface CommandInput {
         return new Buffered(InputStream.nullInputStream(), MOST_BYTES);
     }
 
-    /** Returns the standard input of this process, without reading from it. */
+    /** Returns the rest of a file, and leaves the caller's position in it. A file within the limit is copied, so that it may change. */
+    static CommandInput of(FileChannel file, int limit) throws IOException {
+        long start = file.position();
+        if (file.size() - start > limit) {
+            return new InPlace(file);
+        }
+        ByteBuffer rest = ByteBuffer.allocate((int) Math.max(0, file.size() - start));
+        for (int count = 1; count > 0; ) {
+            count = file.read(rest, start + rest.position());
+        }
+        return new Buffered(new ByteArrayInputStream(rest.array(), 0, rest.position()), limit);
+    }
+
+    /** Returns the standard input of this process. It never waits for a writer. */
     static CommandInput ofProcess() {
         // System.console() also depends on the standard output.
         if (ChildProcess.start(List.of("/bin/sh", "-c", "test -t 0")).ended().join() == 0) {
@@ -99,7 +145,8 @@ public sealed interface CommandInput {
         }
         FileInputStream in = new FileInputStream(FileDescriptor.in);
         try {
-            return new InPlace(in.getChannel(), in.getChannel().position());
+            // A device or a file of /proc has no size.
+            return in.getChannel().size() > 0 ? of(in.getChannel(), MOST_BYTES) : new Buffered(in, MOST_BYTES);
         } catch (IOException notSeekable) {
             return new Buffered(in, MOST_BYTES);
         }

@@ -9,6 +9,7 @@ import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.SearchPath;
+import io.github.rollcall.tool.internal.StatusLine;
 import io.github.rollcall.tool.internal.Timeline;
 import java.io.File;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +113,7 @@ final class HostCommands {
     RunningWork command(String id, Ec2Instance instance, boolean isShared) {
         List<String> words = words(id, instance);
         CommandInput source = isShared && input() instanceof CommandInput.Terminal ? CommandInput.empty() : input();
-        Process process = start(id, words, builder -> {
+        Process process = start(id, isShared ? withoutTerminal(words) : words, builder -> {
             builder.redirectInput(source instanceof CommandInput.Terminal ? Redirect.INHERIT : Redirect.PIPE);
             if (isShared) {
                 builder.redirectOutput(Redirect.PIPE).redirectError(Redirect.PIPE);
@@ -128,12 +130,23 @@ final class HostCommands {
                 : List.of();
         return watch(process, exit -> {
             copies.forEach(copy -> copy.awaitEnd(time));
+            if (!isShared && StatusLine.isAvailable()) {
+                // The progress lines would erase a last line that has no line break.
+                err.println();
+            }
             return inputFailure.isDone()
                     ? Optional.of("the command for " + id + " was ended, because its input is incomplete: "
                             + inputFailure.join())
                     : Optional.of(Printable.escape(words.getFirst()) + " exited with " + exit + " for " + id)
                             .filter(_ -> exit != 0);
         });
+    }
+
+    /** The progress lines would erase a prompt on {@code /dev/tty}, so the command must fail instead of waiting for a reply. */
+    private static List<String> withoutTerminal(List<String> words) {
+        return StatusLine.isAvailable()
+                ? Stream.concat(Stream.of("/usr/bin/setsid"), words.stream()).toList()
+                : words;
     }
 
     /** If the input is incomplete, the pipe stays open and the command is ended. It must not take a part for the whole. */
@@ -145,13 +158,9 @@ final class HostCommands {
             try {
                 count = source.read(position, buffer);
             } catch (IOException e) {
-                // nohup leaves an input that cannot be read at all.
-                if (position > 0) {
-                    failure.complete(RollcallException.reason(e));
-                    BlockCommands.terminate(process);
-                    return;
-                }
-                count = -1;
+                failure.complete(RollcallException.reason(e));
+                BlockCommands.terminate(process);
+                return;
             }
             try {
                 if (count < 0) {
@@ -171,7 +180,7 @@ final class HostCommands {
     RunningWork ready(String line, String id, Ec2Instance instance) {
         Process process = start(
                 id,
-                List.of("/bin/sh", "-c", filled(line, id, instance)),
+                withoutTerminal(List.of("/bin/sh", "-c", filled(line, id, instance))),
                 builder -> builder.redirectInput(Redirect.from(new File("/dev/null")))
                         .redirectOutput(Redirect.PIPE)
                         .redirectErrorStream(true));
