@@ -92,7 +92,7 @@ class SafeDefaultsTest {
         });
 
         assertThat(result.exit()).as(result.err()).isEqualTo(3);
-        assertThat(result.err()).containsOnlyOnce("was registered again during the block");
+        assertThat(result.err()).containsOnlyOnce("was registered again during the command");
         assertThat(web.state(FIRST).isRegistered()).isFalse();
 
         Result retry = roll("web", id -> {});

@@ -352,7 +352,7 @@ class FleetCommandsTest {
     @Test
     void severalHostsLeaveTogetherOrNotAtAll() {
         assertThat(exits(75, commands -> commands.takeOut(List.of("web-1", "web-2", "web-3"), "", false, NO_STORE)))
-                .contains("i-1:8080, i-2:8080, i-3:8080 is the last healthy member");
+                .contains("i-1:8080, i-2:8080, i-3:8080 are the last healthy members");
         assertOnlyReads();
 
         exits(0, commands -> commands.takeOut(List.of("web-1", "10.0.0.2", "i-1"), "", false, NO_STORE));

@@ -185,7 +185,7 @@ class RollOwnershipTest extends RollScene {
     void anUnreadableEc2DoesNotBlockTheUndoingOfADrain() {
         after(25, () -> aws.fail("DescribeInstances", "ServiceUnavailable", Duration.ofDays(1)));
 
-        ends(69, roll().run("tg/web"));
+        assertThat(ends(69, roll().run("tg/web"))).doesNotContain("is out of service");
 
         assertThat(deployed).isEmpty();
         assertThat(web.state("i-1")).isEqualTo(State.HEALTHY);
@@ -203,5 +203,17 @@ class RollOwnershipTest extends RollScene {
 
         assertThat(log).containsOnlyOnce("warning: cannot renew the cordon");
         assertAllServeWithoutTags();
+    }
+
+    @Test
+    void aHostThatIsBackIsNotSaidToBeOutIfItsCordonCannotBeEnded() {
+        after(
+                25,
+                () -> List.of("DescribeInstances", "CreateTags", "DeleteTags")
+                        .forEach(name -> aws.fail(name, "ServiceUnavailable", Duration.ofDays(1))));
+
+        assertThat(ends(69, roll().run("tg/web"))).contains("stays cordoned").doesNotContain("is out of service");
+
+        assertThat(web.state("i-1")).isEqualTo(State.HEALTHY);
     }
 }

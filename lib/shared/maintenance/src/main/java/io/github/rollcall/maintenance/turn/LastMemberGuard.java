@@ -96,7 +96,10 @@ public final class LastMemberGuard {
         }
 
         RollcallException refusal() {
-            String problem = failure(names() + " is the last healthy member, so it was not taken out")
+            String problem = failure(names()
+                            + (leaving.size() == 1
+                                    ? " is the last healthy member, so it was not taken out"
+                                    : " are the last healthy members, so they were not taken out"))
                     .problem();
             return RollcallException.withRemedy(ExitCode.TEMPORARY, problem, REMEDY, null);
         }

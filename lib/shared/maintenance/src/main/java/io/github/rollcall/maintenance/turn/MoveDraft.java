@@ -187,7 +187,7 @@ final class MoveDraft {
         return switch (turn.phase()) {
             case TurnPhase.Waiting _, TurnPhase.Cordoned _ -> enter(new TurnPhase.Deleting(unchanged));
             case TurnPhase.Draining _, TurnPhase.Drained _ ->
-                turn.terms().undoesDrain() ? enter(new TurnPhase.Returning(true, unchanged)) : giveUp(error);
+                turn.terms().undoesDrain() ? undo(unchanged) : giveUp(error);
             case TurnPhase.TakingOver _, TurnPhase.Running _, TurnPhase.Ran _, TurnPhase.Starting _ ->
                 enter(new TurnPhase.Failing(error));
             case TurnPhase.Failing _,
@@ -197,6 +197,21 @@ final class MoveDraft {
                     TurnPhase.Deleting _,
                     TurnPhase.Ended _ -> giveUp(error);
         };
+    }
+
+    /** Returns the members of a drain. A failed deregistration may have taken effect, unless AWS has refused it. */
+    TurnMove undo(TurnPhase.Ended end) {
+        for (TurnMember member : turn.all()) {
+            member.setback().ifPresent(failed -> {
+                boolean hasStayed = !failed.error().isTransient()
+                        && member.progress() instanceof TurnMember.Untouched
+                        && view.health(member.placement())
+                                .filter(MemberHealth::isRegistered)
+                                .isPresent();
+                set(member.with(hasStayed ? new TurnMember.Back() : member.progress()));
+            });
+        }
+        return enter(new TurnPhase.Returning(true, end));
     }
 
     TurnMove giveUp(RollcallException error) {
@@ -210,7 +225,9 @@ final class MoveDraft {
      */
     TurnMove giveUp(Function<TurnMember, String> outcome, Function<Whereabouts, TurnPhase.Ended> end) {
         boolean isReturning = turn.written().values().stream().allMatch(own -> own.state() == Cordon.State.RETURNING)
-                || turn.all().stream().anyMatch(member -> member.progress() instanceof TurnMember.Registered);
+                || turn.all().stream()
+                        .anyMatch(member -> member.progress() instanceof TurnMember.Registered
+                                || member.progress() instanceof TurnMember.Back);
         turn.written().forEach((id, own) -> {
             InstanceCordons host = view.host(id);
             if (host.instance().state().isGone()) {

@@ -90,7 +90,7 @@ public final class TurnPlanner {
 
     private static String adviceAfterLoss(RegionSnapshot view, TurnMember member) {
         boolean isCaredFor = DrainPlanner.traffic(view, member).isRegistered()
-                || !view.host(member.host()).cordons().isEmpty();
+                || view.host(member.host()).cordons().stream().anyMatch(cordon -> cordon.concerns(member.placement()));
         return isCaredFor
                 ? "check it with 'rollcall status " + member.host() + "'"
                 : PutBackAdvice.register(member.placement());
@@ -136,7 +136,7 @@ public final class TurnPlanner {
             return draft.enter(new TurnPhase.Deleting(skipped));
         }
         return switch (skip.members()) {
-            case RETURN -> draft.enter(new TurnPhase.Returning(true, skipped));
+            case RETURN -> draft.undo(skipped);
             case KEEP_OUT -> draft.giveUp(_ -> "stays out", _ -> skipped);
             case FORGET -> draft.enter(new TurnPhase.Deleting(skipped));
         };
