@@ -182,4 +182,31 @@ class RollDrainTest extends RollScene {
             assertThat(readsOfWeb).as("one read per round").isLessThanOrEqualTo(counts.get("DescribeInstances"));
         }
     }
+
+    @Test
+    void aRefusedDeregistrationLeavesNoCordon() {
+        aws.deny("DeregisterTargets").deny("RegisterTargets");
+
+        assertThat(ends(77, roll().run("tg/web")))
+                .doesNotContain("stays out", "is out of service", "was not registered");
+
+        assertAllServeWithoutTags();
+    }
+
+    @Test
+    void aDeregistrationThatFailsButTakesEffectIsUndone() {
+        aws.fail("DeregisterTargets", "ServiceUnavailable", Duration.ofDays(1));
+        after(20, () -> web.deregister(member("i-1")));
+
+        ends(69, roll().run("tg/web", "--timeout=1m"));
+
+        assertAllServeWithoutTags();
+    }
+
+    @Test
+    void aTimeoutBelowTheDrainIsReportedAtTheStart() {
+        assertThat(ends(75, roll().run("tg/web", "--timeout=20s")))
+                .containsSubsequence("raise --timeout", "rolling 4 hosts");
+        assertThat(ends(0, roll().run("tg/web", "--timeout=20s", "--drain=5s"))).doesNotContain("raise --timeout");
+    }
 }

@@ -109,7 +109,7 @@ class RollRulesTest extends RollScene {
     @Test
     void onlyAndExceptNarrowTheFleetAndRefuseMistakes() {
         aws.instance("i-2").tag(Map.of("Name", "canary"));
-        aws.instance("i-old").state("terminated");
+        aws.instance("i-0123abcd").state("terminated");
         aws.instance("i-db");
         aws.foreign("i-typo");
 
@@ -120,8 +120,8 @@ class RollRulesTest extends RollScene {
         assertThat(ends(78, roll().run("tg/web:8443"))).contains("have the ports 8080");
         assertOnlyReads();
 
-        assertThat(ends(0, roll().run("tg/web", "--only=canary, 10.0.0.3\r\ni-4", "--except=i-4,i-old")))
-                .contains("warning: --except names i-old");
+        assertThat(ends(0, roll().run("tg/web", "--only=canary, 10.0.0.3\r\ni-4", "--except=i-4,i-0123abcd")))
+                .contains("warning: --except names i-0123abcd");
         assertThat(deployed).containsExactly("i-2", "i-3");
     }
 
@@ -358,12 +358,12 @@ class RollRulesTest extends RollScene {
 
     @Test
     void aHostNeedNotServeInALoadBalancerInWhichItNeverDid() {
-        Balancer leader = group("leader", HOSTS);
+        Balancer leader = group("leader", HOSTS).with("i-leader");
         HOSTS.forEach(leader::failHealthChecks);
 
         ends(0, roll().run("asg/web"));
 
-        assertThat(leader.registered()).hasSize(4);
+        assertThat(leader.registered()).hasSize(5);
     }
 
     @Test
@@ -658,7 +658,7 @@ class RollRulesTest extends RollScene {
 
         assertThat(screen.toString().replaceAll("\033\\[[?\\d]*[A-Za-z]", ""))
                 .containsPattern(
-                        "tg/web: 1 of 4 hosts finished, \\d+s\n  i-2: waiting for the drain, 12s \\(draining Target.DeregistrationInProgress.*\n  i-3: waiting");
+                        "tg/web: 1 of 4 hosts finished, \\d+s\n  i-2: drain 12s  draining Target.DeregistrationInProgress.*\n  i-3: drain");
         assertThat(screen).endsWith("\033[J");
         assertThat(log).doesNotContain("waiting for", "deregistered").contains("i-3: finished");
     }
@@ -695,5 +695,87 @@ class RollRulesTest extends RollScene {
         String log = ends(77, roll(_ -> aws.deny("DescribeTargetHealth")).run("tg/web"));
 
         assertThat(log).contains("0 skipped, 4 unfinished").doesNotContain("because it was deregistered");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tg/web", "asg/web"})
+    void aFailingHostThatAutoScalingReplacesStopsTheRoll(String fleet) {
+        String log = ends(
+                75,
+                roll(id -> {
+                            after(35, () -> web.failHealthChecks(id));
+                            after(75, () -> scaling.get(id).terminateAfter(Duration.ofHours(1)));
+                        })
+                        .run(fleet));
+
+        assertThat(deployed).containsExactly("i-1");
+        assertThat(log)
+                .contains("i-1 failed after its command, and is being replaced")
+                .doesNotContain("--except");
+    }
+
+    @Test
+    void twoFinishedHostsThatStopEndTheRoll() {
+        ends(75, roll(id -> after(35, () -> aws.instance(id).state("stopped"))).run("tg/web"));
+
+        assertThat(deployed).containsExactly("i-1", "i-2");
+    }
+
+    @Test
+    void theNextRollBeginsWithTheHostsThatWereWithdrawnAfterTheirCommands() {
+        ends(75, roll(id -> after(35, () -> web.deregister(member(id)))).run("tg/web"));
+        assertThat(deployed).containsExactly("i-1", "i-2");
+        deployed.clear();
+
+        ends(0, roll().run("tg/web"));
+
+        assertThat(deployed).isEqualTo(HOSTS);
+        assertAllServeWithoutTags();
+    }
+
+    @Test
+    void aGroupIsNotHealthyWhileOneOfItsLoadBalancersHasNoHealthyMember() {
+        group("admin", HOSTS);
+        HOSTS.forEach(web::failHealthChecks);
+
+        assertThat(ends(75, roll().run("asg/web"))).contains("is not known to be healthy after its command (tg/web");
+    }
+
+    @Test
+    void aRollThatSucceedsNamesTheMembersThatStillFail() {
+        group("admin", HOSTS).failHealthChecks("i-1");
+
+        assertThat(ends(0, roll().run("tg/web")))
+                .contains("i-1: warning: has had the command, but is not in service (tg/admin");
+    }
+
+    @Test
+    void aRollOfAnotherFleetDoesNotClearAMissedRoll() {
+        group("admin", HOSTS);
+        ends(0, world.run(rc -> rc.takeOut("i-1")));
+        ends(0, roll().run("tg/web"));
+
+        ends(0, roll().run("tg/admin", "--only=i-1"));
+
+        assertThat(aws.instance("i-1").cordons())
+                .singleElement()
+                .matches(cordon -> cordon.missed().isPresent());
+    }
+
+    @Test
+    void anExceptedInstanceThatEc2NoLongerListsIsAWarning() {
+        assertThat(ends(0, roll().run("tg/web", "--except=i-0123456789abcdef0")))
+                .contains("which is not a host of tg/web");
+    }
+
+    @Test
+    void aThrottledReadOfAutoScalingDelaysTheRoll() {
+        scaling.get("i-1").terminateAfter(Duration.ofHours(1));
+        web.register(member("i-1"));
+        aws.fail("DescribeAutoScalingInstances", "Throttling", Duration.ofMinutes(2));
+
+        ends(0, roll().run("tg/web"));
+
+        assertThat(deployed).containsExactly("i-2", "i-3", "i-4");
     }
 }

@@ -306,18 +306,8 @@ public final class FleetCommands {
      * The ID of a terminated instance is accepted, because an earlier roll may have printed it.
      */
     private Set<String> ids(List<String> names) {
-        Set<String> known = maintenance
-                .whileThrottled()
-                .get(() -> maintenance
-                        .store()
-                        .instances(names.stream()
-                                .filter(name -> name.matches("i-\\w+"))
-                                .toList()))
-                .stream()
-                .map(InstanceCordons::id)
-                .collect(Collectors.toSet());
         return names.stream()
-                .map(name -> known.contains(name)
+                .map(name -> AutoScalingReader.isInstanceId(name)
                         ? name
                         : Objects.requireNonNullElseGet(
                                 IpAddress.canonical(name), () -> host(name).id()))

@@ -10,14 +10,17 @@ import io.github.rollcall.maintenance.turn.TurnMove;
 import io.github.rollcall.maintenance.turn.TurnPhase;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.StatusLine;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -136,7 +139,7 @@ final class RollDisplay extends WaitDisplay implements RollProgress {
         }
         terminal.ifPresent(line -> {
             List<String> lines = new ArrayList<>(List.of(headline + ", " + format(time.since(start))));
-            waits.stream().limit(MOST_LINES).forEach(status -> lines.add("  " + describe(status) + detail(status)));
+            waits.stream().limit(MOST_LINES).forEach(status -> lines.add(row(status)));
             if (waits.size() > MOST_LINES) {
                 lines.add("  and " + (waits.size() - MOST_LINES) + " more");
             }
@@ -144,24 +147,45 @@ final class RollDisplay extends WaitDisplay implements RollProgress {
         });
     }
 
+    /** The row is short, so that AWS's reason fits into 80 columns. */
+    private String row(Status status) {
+        return "  %s: %s %ds  %s"
+                .formatted(
+                        status.name(),
+                        status.subject().replaceFirst("^the ", ""),
+                        time.since(status.since()).toSeconds(),
+                        Printable.escape(status.detail()))
+                .stripTrailing();
+    }
+
     @Override
     public void ended(RollReport report, Set<String> commands, boolean wasInterrupted) {
         if (outline.isEmpty()) {
             return;
         }
-        report.skipped().forEach((id, reason) -> log.warn("skipped, because " + reason, "member", id));
-        report.failure().ifPresent(failure -> explainStop(report, failure, commands, wasInterrupted));
-        log.info(
-                count(commands.size()) + " had the command, " + report.skipped().size() + " skipped"
-                        + (report.failure().isPresent()
-                                ? ", " + (report.remaining() + report.failed().size()) + " unfinished"
-                                : "")
-                        + ", in " + format(time.since(start)));
+        Map<String, String> skipped = new LinkedHashMap<>(report.skipped());
+        skipped.keySet().removeAll(commands);
+        skipped.forEach((id, reason) -> log.warn("skipped, because " + reason, "member", id));
+        report.failure()
+                .ifPresentOrElse(
+                        failure -> explainStop(report, failure, commands, wasInterrupted),
+                        () -> warnOfUnhealthy(report));
+        log.info(count(commands.size()) + " had the command, " + skipped.size() + " skipped"
+                + (report.failure().isPresent()
+                        ? ", " + (report.remaining() + report.failed().size()) + " unfinished"
+                        : "")
+                + ", in " + format(time.since(start)));
     }
 
     /** Returns true if {@link #ended} has logged the failure. */
     boolean hasStarted() {
         return outline.isPresent();
+    }
+
+    private static void warnOfUnhealthy(RollReport report) {
+        report.unhealthy()
+                .forEach(
+                        (id, detail) -> Log.of(id).warn("has had the command, but is not in service (" + detail + ")"));
     }
 
     private void explainStop(
@@ -184,9 +208,7 @@ final class RollDisplay extends WaitDisplay implements RollProgress {
                                         : ""));
             }
         });
-        report.unhealthy()
-                .forEach(
-                        (id, detail) -> Log.of(id).warn("has had the command, but is not in service (" + detail + ")"));
+        warnOfUnhealthy(report);
         if (!report.finished().isEmpty()) {
             log.info("finished: " + String.join(", ", report.finished()));
         }

@@ -46,12 +46,12 @@ class WaitDisplay implements TurnProgress {
                 .ifPresentOrElse(text -> line.show(text.substring(Math.max(0, text.length() - WIDTH))), line::erase));
     }
 
-    final String describe(Status status) {
+    private String describe(Status status) {
         return status.name() + ": waiting for " + status.subject() + ", "
                 + time.since(status.since()).toSeconds() + "s";
     }
 
-    static String detail(Status status) {
+    private static String detail(Status status) {
         return status.detail().isEmpty() ? "" : " (" + Printable.escape(status.detail()) + ")";
     }
 }

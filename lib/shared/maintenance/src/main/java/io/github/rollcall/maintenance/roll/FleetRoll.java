@@ -103,6 +103,7 @@ public final class FleetRoll {
                     plan.outline().ifPresent(this::begin);
                 }
                 plan.missed().forEach(this::recordMiss);
+                plan.withdrawn().forEach(this::recordWithdrawal);
                 progress.update(plan.report());
                 if (plan.isOver()) {
                     progress.show(List.of());
@@ -177,6 +178,15 @@ public final class FleetRoll {
         } catch (RollcallException e) {
             Log.of(missed.host().id())
                     .warn("cannot record that it has missed this roll, so put-back will not say so: " + e.getMessage());
+        }
+    }
+
+    private void recordWithdrawal(RollPlan.Withdrawn withdrawn) {
+        try {
+            services.store().save(withdrawn.host(), withdrawn.cordon());
+        } catch (RollcallException e) {
+            Log.of(withdrawn.host().id())
+                    .warn("cannot record that it is out, so the next roll will not include it: " + e.getMessage());
         }
     }
 }

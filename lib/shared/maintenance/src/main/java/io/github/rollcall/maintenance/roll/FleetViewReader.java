@@ -4,6 +4,7 @@ import io.github.rollcall.aws.internal.AutoScalingReader;
 import io.github.rollcall.aws.internal.AutoScalingReader.Membership;
 import io.github.rollcall.aws.internal.Ec2Instance;
 import io.github.rollcall.aws.internal.SingleAttempt;
+import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Removed;
 import io.github.rollcall.loadbalancer.internal.cordon.InstanceCordons;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
@@ -93,7 +94,6 @@ final class FleetViewReader {
     }
 
     FleetView read() {
-        jobReads.run(() -> jobs = work.jobs().stream().collect(Collectors.groupingBy(RollWork.JobRun::instance)));
         ReadNeeds ofTurns = ReadNeeds.of(loop.turns());
         Set<String> balancers = new TreeSet<>(watched);
         balancers.addAll(ofTurns.balancers());
@@ -148,19 +148,23 @@ final class FleetViewReader {
     /** Finds the fleet's hosts, and returns the instances that EC2 must show in this round. */
     private Set<String> readHosts(Set<String> inTurns) {
         boolean isDue = time.nanoTime() - nextRefresh >= 0;
-        nextRefresh = isDue ? time.nanoTime() + REFRESH.toNanos() : nextRefresh;
         Set<String> wanted = new TreeSet<>(inTurns);
         try {
+            jobReads.run(() -> jobs = work.jobs().stream().collect(Collectors.groupingBy(RollWork.JobRun::instance)));
             wanted.addAll(terms.isBalancer() ? resolveMembers(inTurns, isDue) : resolve(readGroup(), inTurns, isDue));
+            instances.values().stream()
+                    .filter(id -> isDue || inactive.contains(id))
+                    .forEach(wanted::add);
+            if (terms.isBalancer()) {
+                readMemberships(wanted.stream()
+                        .filter(id -> !RegionSnapshot.isAddress(id))
+                        .toList());
+            }
             setback = Optional.empty();
+            nextRefresh = isDue ? time.nanoTime() + REFRESH.toNanos() : nextRefresh;
         } catch (RollcallException e) {
             setback = Setback.after(setback, e, time.nanoTime());
             loop.noteFailure(e);
-        }
-        instances.values().stream().filter(id -> isDue || inactive.contains(id)).forEach(wanted::add);
-        if (terms.isBalancer()) {
-            readMemberships(
-                    wanted.stream().filter(id -> !RegionSnapshot.isAddress(id)).toList());
         }
         return wanted;
     }
@@ -181,7 +185,13 @@ final class FleetViewReader {
         if (vpcs.keySet().stream().anyMatch(RegionSnapshot::isAddress)) {
             services.reader().readInstancePorts();
         }
-        return resolve(vpcs, inTurns, isDue);
+        Set<String> wanted = new TreeSet<>(resolve(vpcs, inTurns, isDue));
+        // A host can fail its health checks because it is leaving its group.
+        listed.members().stream()
+                .filter(row -> row.state() == MemberHealth.State.OUT_OF_SERVICE)
+                .flatMap(row -> Stream.ofNullable(instances.get(row.member().id())))
+                .forEach(wanted::add);
+        return wanted;
     }
 
     private Map<String, Optional<String>> readGroup() {

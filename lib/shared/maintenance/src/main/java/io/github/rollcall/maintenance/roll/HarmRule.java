@@ -1,14 +1,18 @@
 package io.github.rollcall.maintenance.roll;
 
+import io.github.rollcall.aws.internal.Ec2Instance;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
+import io.github.rollcall.maintenance.cordon.CordonStore;
 import io.github.rollcall.maintenance.turn.BalancerView;
 import io.github.rollcall.maintenance.turn.RegionSnapshot;
 import io.github.rollcall.maintenance.turn.TurnMember;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Decides whether the hosts that have had the command are still healthy. It is a pure function. */
@@ -21,13 +25,17 @@ final class HarmRule {
     enum Condition {
         /** It is in service, or somebody has taken it out. */
         FINE,
-        /** It was deregistered without a cordon, as elb-presence does after a crash. */
+        /** It fails in a load balancer in which it did not serve before the command either. */
+        UNREPAIRED,
+        /** It has stopped, or was deregistered without a cordon, as elb-presence does after a crash. */
         WITHDRAWN,
         /** Its health is not known yet. */
         UNCONFIRMED,
         FAILING,
         /** It fails in a load balancer that has no healthy member left. */
-        EMPTIED
+        EMPTIED,
+        /** It has failed, and is now terminating. Auto Scaling does this if the group has ELB health checks. */
+        REPLACED
     }
 
     /** The condition of one host, with the reason in words. */
@@ -35,19 +43,47 @@ final class HarmRule {
 
     private HarmRule() {}
 
-    static Finding judge(RegionSnapshot view, FleetHost host, RollMemory.Finish finish) {
-        boolean isExcused =
-                host.standing() == FleetHost.Standing.TERMINATING || host.standing() == FleetHost.Standing.INACTIVE;
-        return finish.served().stream()
-                .filter(placement ->
-                        !isExcused && host.host().cordons().stream().noneMatch(cordon -> cordon.covers(placement)))
-                .flatMap(
-                        placement -> view
-                                .listed(placement.balancer())
-                                .map(listed -> judge(view, host.id(), finish, listed, placement))
-                                .stream())
+    static Finding judge(
+            RollTerms terms, RegionSnapshot view, FleetHost host, RollMemory.Finish finish, boolean wasFailing) {
+        Finding fine = new Finding(host.id(), Condition.FINE, "");
+        if (host.standing() == FleetHost.Standing.TERMINATING) {
+            return wasFailing ? new Finding(host.id(), Condition.REPLACED, host.reason()) : fine;
+        }
+        if (host.standing() == FleetHost.Standing.INACTIVE) {
+            boolean hasStopped = host.host().instance().state() != Ec2Instance.State.RUNNING
+                    && CordonStore.isInEc2(host.host())
+                    && host.host().cordons().stream().noneMatch(Cordon::coversInstance);
+            return hasStopped ? new Finding(host.id(), Condition.WITHDRAWN, host.reason()) : fine;
+        }
+        return Stream.concat(finish.served().stream(), host.members().stream().map(TurnMember::placement))
+                .distinct()
+                .filter(placement -> host.host().cordons().stream().noneMatch(cordon -> cordon.covers(placement)))
+                .flatMap(placement -> view
+                        .listed(placement.balancer())
+                        .map(listed -> finish.served().contains(placement)
+                                ? judge(view, host.id(), finish, listed, placement)
+                                : judgeUnproven(terms, host.id(), listed, placement))
+                        .stream())
+                .filter(finding -> finding.condition() != Condition.FINE)
                 .max(Comparator.comparing(Finding::condition))
-                .orElse(new Finding(host.id(), Condition.FINE, ""));
+                .orElse(fine);
+    }
+
+    /** A member that did not serve before may still fail. But a group is not healthy while one of its load balancers is down. */
+    private static Finding judgeUnproven(
+            RollTerms terms, String host, BalancerView.Listed listed, Placement placement) {
+        MemberHealth health = listed.health(placement.member());
+        boolean isDown = !terms.isBalancer() && !listed.hasMemberInService();
+        Condition condition = switch (health.state()) {
+            case OUT_OF_SERVICE -> isDown ? Condition.UNCONFIRMED : Condition.UNREPAIRED;
+            case INITIAL -> isDown ? Condition.UNCONFIRMED : Condition.FINE;
+            case IN_SERVICE, UNUSED, DRAINING, ABSENT, UNKNOWN -> Condition.FINE;
+        };
+        return finding(host, condition, listed, health);
+    }
+
+    private static Finding finding(String host, Condition condition, BalancerView.Listed listed, MemberHealth health) {
+        return new Finding(host, condition, listed.key() + ": " + health.member() + " is " + health.words());
     }
 
     /** A container that has moved to another port is judged by the best of its host's ports. */
@@ -74,7 +110,7 @@ final class HarmRule {
             case UNKNOWN -> health.isTemporarilyUnknown() ? Condition.UNCONFIRMED : Condition.FINE;
             case OUT_OF_SERVICE -> isSettled && !listed.hasMemberInService() ? Condition.EMPTIED : Condition.FAILING;
         };
-        return new Finding(host, condition, listed.key() + ": " + health.member() + " is " + health.words());
+        return finding(host, condition, listed, health);
     }
 
     /**
@@ -88,9 +124,9 @@ final class HarmRule {
                 > 1;
         return findings.stream()
                 .filter(one -> switch (one.condition()) {
-                    case FAILING, EMPTIED -> true;
+                    case FAILING, EMPTIED, REPLACED -> true;
                     case WITHDRAWN -> areSeveralWithdrawn;
-                    case FINE, UNCONFIRMED -> false;
+                    case FINE, UNREPAIRED, UNCONFIRMED -> false;
                 })
                 .toList();
     }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class OptionalRead {
-    private static final Duration AFTER_THROTTLING = Duration.ofSeconds(5);
     private static final Duration AFTER_FAILURE = Duration.ofMinutes(1);
 
     private final Timeline time;
@@ -29,7 +28,11 @@ final class OptionalRead {
         next = time.nanoTime();
     }
 
-    /** Makes the read unless the last one is too recent. */
+    /**
+     * Makes the read unless the last one is too recent.
+     *
+     * @throws RollcallException if it is throttled, because a later round can then make it
+     */
     void run(Runnable read) {
         if (time.nanoTime() - next < 0) {
             return;
@@ -39,11 +42,14 @@ final class OptionalRead {
             read.run();
             isFailing = false;
         } catch (RollcallException e) {
+            if (AwsErrors.isThrottling(e)) {
+                throw e;
+            }
             if (!isFailing) {
                 warning.accept(e);
             }
             isFailing = true;
-            pause = AwsErrors.isThrottling(e) ? AFTER_THROTTLING : AFTER_FAILURE;
+            pause = AFTER_FAILURE;
         }
         next = time.nanoTime() + pause.toNanos();
     }

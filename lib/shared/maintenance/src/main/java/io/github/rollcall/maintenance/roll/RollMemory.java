@@ -54,6 +54,9 @@ final class RollMemory {
     final Map<String, Finish> finished = new LinkedHashMap<>();
     final Map<String, TurnPhase.Failed> failed = new LinkedHashMap<>();
 
+    /** Holds the finished hosts that have failed their health checks, and have not been fine since. */
+    final Set<String> failing = new HashSet<>();
+
     /** Holds the start of each wait that is going on. */
     final Map<String, Long> waits = new HashMap<>();
 
@@ -79,6 +82,7 @@ final class RollMemory {
         copy.hasDeregistered = hasDeregistered;
         copy.finished.putAll(finished);
         copy.failed.putAll(failed);
+        copy.failing.addAll(failing);
         copy.waits.putAll(waits);
         copy.awaitedJobs.putAll(awaitedJobs);
         copy.turnsOn.putAll(turnsOn);

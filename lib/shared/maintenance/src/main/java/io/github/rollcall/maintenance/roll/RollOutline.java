@@ -9,6 +9,7 @@ import io.github.rollcall.maintenance.turn.OtherRun;
 import io.github.rollcall.maintenance.turn.RegionSnapshot;
 import io.github.rollcall.maintenance.turn.ReturnPlanner;
 import io.github.rollcall.maintenance.turn.TurnMember;
+import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
@@ -78,6 +79,7 @@ public record RollOutline(
                 .flatMap(member -> DrainPlanner.cannotReturn(view, member).stream())
                 .findFirst()
                 .ifPresent(refusals::add);
+        longDrain(terms, view, turns).ifPresent(warnings::add);
         Map<String, RollcallException> lastMembers = order.lastMembers();
         boolean acceptsOutage = terms.has(RollTerms.Flag.ACCEPT_OUTAGE);
         if (!acceptsOutage) {
@@ -178,6 +180,18 @@ public record RollOutline(
                 refusal.problem() + "; nothing was changed",
                 (isAnother ? keepOthers : "") + refusal.remedy(),
                 null);
+    }
+
+    /** This is no refusal, because the drain of a classic load balancer or of an unhealthy member can end early. */
+    private static Optional<String> longDrain(RollTerms terms, RegionSnapshot view, List<FleetHost> turns) {
+        return turns.stream()
+                .flatMap(host -> host.members().stream())
+                .flatMap(member -> DrainPlanner.expectedTime(view, member.placement(), terms.drain())
+                        .filter(time -> time.compareTo(terms.timeout()) >= 0)
+                        .map(time -> "a drain of " + member.placement().balancer() + " takes " + Durations.format(time)
+                                + ", so it can time out; raise --timeout")
+                        .stream())
+                .findFirst();
     }
 
     private static Optional<Duration> drainTime(

@@ -82,7 +82,7 @@ final class RollPlanner {
         }
         List<HarmRule.Finding> findings = hosts.values().stream()
                 .filter(memory::isFinished)
-                .map(host -> HarmRule.judge(view, host, Objects.requireNonNull(memory.finished.get(host.id()))))
+                .map(this::judge)
                 .toList();
         Optional<Wait> hold = memory.stage instanceof Stage.Ending
                 ? Optional.empty()
@@ -106,7 +106,14 @@ final class RollPlanner {
         }
         memory.waits.keySet().retainAll(ongoingWaits);
         memory.awaitedJobs.keySet().retainAll(ongoingWaits);
-        return new RollPlan(memory, moves, missedRolls(), waiting, outline, report(findings));
+        return new RollPlan(
+                memory,
+                moves,
+                missedRolls(),
+                moves.isEmpty() && memory.stage instanceof Stage.Stopping ? withdrawn(findings) : List.of(),
+                waiting,
+                outline,
+                report(findings));
     }
 
     private FleetHost host(Turn turn) {
@@ -225,6 +232,20 @@ final class RollPlanner {
                                 && row.health().member().id().equals(host.id()));
     }
 
+    private HarmRule.Finding judge(FleetHost host) {
+        HarmRule.Finding finding = HarmRule.judge(terms, view, host, finish(host), memory.failing.contains(host.id()));
+        if (finding.condition() == HarmRule.Condition.FINE) {
+            memory.failing.remove(host.id());
+        } else if (finding.condition().compareTo(HarmRule.Condition.FAILING) >= 0) {
+            memory.failing.add(host.id());
+        }
+        return finding;
+    }
+
+    private RollMemory.Finish finish(FleetHost host) {
+        return Objects.requireNonNull(memory.finished.get(host.id()));
+    }
+
     /** No command starts, and the roll does not end, while a finished host fails. */
     private Optional<Wait> harm(List<HarmRule.Finding> findings) {
         List<HarmRule.Finding> harm = HarmRule.harm(findings);
@@ -232,6 +253,8 @@ final class RollPlanner {
             if (one.condition() == HarmRule.Condition.EMPTIED) {
                 stop(one.host() + " fails after its command, and its load balancer has no healthy member left ("
                         + one.detail() + ")");
+            } else if (one.condition() == HarmRule.Condition.REPLACED) {
+                stop(one.host() + " failed after its command, and is being replaced");
             } else if (hasLasted("harm " + one.host(), HarmRule.TOLERANCE)) {
                 stop(one.host() + " has failed for " + Durations.format(HarmRule.TOLERANCE) + " after its command ("
                         + one.detail() + ")");
@@ -417,8 +440,7 @@ final class RollPlanner {
         Terms ofTurn = new Terms(
                 new Terms.Roll(terms.key(), rolling.outages(), terms.drain(), terms.has(RollTerms.Flag.READY)),
                 host.scope(),
-                new Cordon.Origin(
-                        memory.owner, view.now(), "a roll of " + terms.key(), new Cordon.Task.Roll(terms.key())),
+                origin(),
                 terms.timeout());
         // The turns share an ID if they can, so that one request renews all their cordons.
         String cordonId = memory.cordonId + (earlier == 0 ? "" : "-" + earlier);
@@ -475,6 +497,33 @@ final class RollPlanner {
                                 && (cordon.kind() == Kind.LASTING || view.run(cordon) == Run.ABANDONED))
                         .filter(cordon -> memory.missedBy.add(host.host().id() + " " + cordon.id()))
                         .map(cordon -> new RollPlan.Missed(host.host(), cordon.id())))
+                .toList();
+    }
+
+    private Cordon.Origin origin() {
+        return new Cordon.Origin(
+                memory.owner, view.now(), "a roll of " + terms.key(), new Cordon.Task.Roll(terms.key()));
+    }
+
+    /** A host that the release has withdrawn is no longer listed. A cordon that keeps nothing out lets the next roll find it. */
+    private List<RollPlan.Withdrawn> withdrawn(List<HarmRule.Finding> findings) {
+        return HarmRule.harm(findings).stream()
+                .filter(one -> one.condition() == HarmRule.Condition.WITHDRAWN)
+                .map(one -> Objects.requireNonNull(hosts.get(one.host())))
+                .filter(host -> host.standing() != Standing.INACTIVE)
+                .map(host -> new RollPlan.Withdrawn(
+                        host.host(),
+                        new Cordon(
+                                memory.cordonId + "-"
+                                        + memory.turnsOn.merge(host.host().id(), 1, Integer::sum),
+                                Kind.TEMPORARY,
+                                Cordon.State.RETURNING,
+                                new Cordon.Scope.Members(),
+                                origin(),
+                                Optional.empty(),
+                                finish(host).served().stream()
+                                        .map(member -> new Cordon.Removed(member, Was.HEALTHY))
+                                        .toList())))
                 .toList();
     }
 
