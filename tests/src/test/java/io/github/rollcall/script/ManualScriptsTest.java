@@ -32,6 +32,22 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** Runs the short scripts of the manual in the shell, as they are printed. A first line points {@code rc} at the test's servers. */
 class ManualScriptsTest {
+    private static final String ON_NOTICE = """
+            Notice notice = rc.awaitNotice();
+            System.out.println(notice);
+            rc.run("./checkpoint", notice.reason());
+            """;
+    private static final String REPLACE = """
+            rc.putKey("elb/us-east-1/web/multiple/" + args[1]);
+            rc.deleteKey("elb/us-east-1/web/multiple/" + args[0]);
+            rc.keys().forEach(System.out::println);
+            """;
+    private static final String OVERVIEW = """
+            rc.etcdMembers().forEach(System.out::println);
+            rc.backups("s3://backups/etcd").forEach(System.out::println);
+            rc.failedJobs().forEach(job -> System.out.println(job.name() + " is " + job.state()));
+            """;
+
     private static Moto moto;
 
     @TempDir
@@ -60,8 +76,16 @@ class ManualScriptsTest {
     }
 
     private InProcess shell(String name, String... args) throws IOException {
+        return shell(ManualBlocks.save("// " + name, folder.resolve(name)), args);
+    }
+
+    /** Runs a script that the manual describes only in words. */
+    private InProcess described(String source, String... args) throws IOException {
+        return shell(Files.writeString(folder.resolve("described.jsh"), source), args);
+    }
+
+    private InProcess shell(Path script, String... args) throws IOException {
         variables.put("XDG_STATE_HOME", folder.toString());
-        Path script = ManualBlocks.save("// " + name, folder.resolve(name));
         String open = variables.entrySet().stream()
                 .map(entry -> '"' + entry.getKey() + "\", \"" + entry.getValue() + '"')
                 .collect(Collectors.joining(", ", "rc = Rollcall.open(Map.of(", "), \"--aws-timeout=60s\");\n"));
@@ -96,20 +120,7 @@ class ManualScriptsTest {
                 .filteredOn(line -> line.startsWith("// "))
                 .map(line -> line.substring(3))
                 .containsExactlyInAnyOrder(
-                        "names.jsh",
-                        "await.jsh",
-                        "out.jsh",
-                        "back.jsh",
-                        "blue-green.jsh",
-                        "unhealthy.jsh",
-                        "patch.jsh",
-                        "patch-all.jsh",
-                        "on-notice.jsh",
-                        "hourly.jsh",
-                        "replace.jsh",
-                        "overview.jsh",
-                        "pair.jsh",
-                        "outage.jsh");
+                        "names.jsh", "blue-green.jsh", "unhealthy.jsh", "patch.jsh", "hourly.jsh", "pair.jsh");
         assertThat(ManualBlocks.blocks("README.md")).isNotEmpty().isSubsetOf(ManualBlocks.blocks("docs/library.md"));
     }
 
@@ -160,11 +171,11 @@ class ManualScriptsTest {
             aws.instance("i-1").addresses("10.0.0.1");
             Balancer db = pair(aws).passHealthChecks("10.0.0.2");
 
-            output(shell("out.jsh", "10.0.0.1").run());
+            output(described("rc.takeOut(args[0], \"bad disk\");\n", "10.0.0.1").run());
             assertThat(shell("unhealthy.jsh", "tg/db").run().out())
                     .matches("tg/db 10.0.0.1:8080 absent .cordoned by .*: bad disk.\n");
 
-            output(shell("back.jsh", "10.0.0.1").run());
+            output(described("rc.putBack(args[0]);\n", "10.0.0.1").run());
 
             assertThat(db.state("10.0.0.1")).isEqualTo(Balancer.State.HEALTHY);
         }
@@ -174,7 +185,8 @@ class ManualScriptsTest {
     void awaitReturnsWhenTheThirdMemberIsHealthy() throws IOException {
         try (StrictAws aws = StrictAws.inRealTime()) {
             Balancer api = api(aws, "i-1", "i-2", "i-3").failHealthChecks("i-3");
-            InProcess.Run run = shell("await.jsh").start();
+            InProcess.Run run = described("rc.awaitHealthy(\"tg/api\", 3, Duration.ofMinutes(5));\n")
+                    .start();
             await().until(() -> aws.calls("DescribeTargetHealth").size() >= 2);
 
             api.passHealthChecks("i-3");
@@ -264,7 +276,13 @@ class ManualScriptsTest {
             InProcess.Run refused = shell("patch.jsh", "10.0.0.1").run();
             assertThat(refused.exit()).as("%s", refused).isEqualTo(75);
 
-            InProcess.Run run = shell("outage.jsh", "10.0.0.1").run();
+            String outage = """
+                    var registrations = rc.registrations(args[0]);
+                    rc.takeOut(registrations, Duration.ofMinutes(10));
+                    rc.run("./patch", args[0]);
+                    rc.putBack(registrations, Duration.ofMinutes(10));
+                    """;
+            InProcess.Run run = described(outage, "10.0.0.1").run();
 
             output(run);
             assertThat(run.err()).contains("no healthy member remains");
@@ -278,7 +296,7 @@ class ManualScriptsTest {
         Path log = command("checkpoint");
         try (MetadataServer metadata = MetadataServer.of("i-0123456789abcdef0", "10.0.0.1")) {
             variables.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString());
-            InProcess.Run run = shell("on-notice.jsh").start();
+            InProcess.Run run = described(ON_NOTICE).start();
             await().until(() -> metadata.requests(MetadataServer.SPOT) >= 2);
             assertThat(log).doesNotExist();
 
@@ -322,7 +340,7 @@ class ManualScriptsTest {
             variables.put("ETCDCTL_ENDPOINTS", etcd.url().toString());
             etcd.put("/lbManager/elb/us-east-1/web/multiple/i-0aaaaaaa", "");
 
-            InProcess.Run run = shell("replace.jsh", "i-0aaaaaaa", "i-0bbbbbbb").run();
+            InProcess.Run run = described(REPLACE, "i-0aaaaaaa", "i-0bbbbbbb").run();
 
             assertThat(output(run)).isEqualTo("elb/us-east-1/web/multiple/i-0bbbbbbb\n");
             assertThat(etcd.all("/")).containsOnlyKeys("/lbManager/elb/us-east-1/web/multiple/i-0bbbbbbb");
@@ -346,7 +364,7 @@ class ManualScriptsTest {
                     .run();
             assertThat(job.exit()).as("%s", job).isEqualTo(1);
 
-            assertThat(output(shell("overview.jsh").run()).lines())
+            assertThat(output(described(OVERVIEW).run()).lines())
                     .satisfiesExactly(
                             member -> assertThat(member).endsWith(" 127.0.0.1"),
                             backup -> assertThat(backup).isEqualTo("2026-03-02T12:00:00Z revision 2, 4 bytes, " + key),
@@ -363,11 +381,16 @@ class ManualScriptsTest {
             aws.instance("i-2").addresses("10.0.0.2");
             Programs.write(folder.resolve("patch"), "#!/bin/sh\ntest $1 = 10.0.0.1\n");
 
-            InProcess.Run broken = shell("patch-all.jsh").run();
+            String patchAll = """
+                    for (String id : rc.members("tg/api").stream().map(Registration::id).distinct().toList()) {
+                        rc.whileOut(id, () -> rc.run("./patch", id));
+                    }
+                    """;
+            InProcess.Run broken = described(patchAll).run();
             assertThat(broken.exit()).as("%s", broken).isEqualTo(1);
             assertThat(api.registered()).map(Member::id).containsOnly("10.0.0.1", "10.0.0.3");
             Path log = command("patch");
-            output(shell("patch-all.jsh").run());
+            output(described(patchAll).run());
 
             assertThat(log).hasContent("ran 10.0.0.2\nran 10.0.0.1\nran 10.0.0.3");
             assertThat(api.registered()).hasSize(4);
