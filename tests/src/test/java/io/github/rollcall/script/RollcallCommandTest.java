@@ -4,10 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** Runs the subcommands that change a fleet against moto, through the script's own command line. */
@@ -44,5 +50,33 @@ class RollcallCommandTest {
             assertThat(List.of(moto.members(web), moto.targets(api)))
                     .allSatisfy(members -> assertThat(members).hasSize(2));
         }
+    }
+
+    /** The input is larger than the buffer of a pipe, and is not valid text. */
+    @ParameterizedTest
+    @ValueSource(strings = {"exec \"$@\" <input", "cat input | \"$@\""})
+    void aRollGivesItsWholeInputToTheCommandOfEveryHost(String redirection, @TempDir Path folder) throws IOException {
+        byte[] input = new byte[300_000];
+        new Random(1).nextBytes(input);
+        Files.write(folder.resolve("input"), input);
+        // These addresses belong to no instance, so the roll does not wait for cordons.
+        List<String> hosts = List.of("10.0.0.1", "10.0.0.2", "10.0.0.3");
+        Moto moto = Moto.shared();
+        String api = moto.targetGroup(TargetTypeEnum.IP);
+        for (String host : hosts) {
+            moto.elbv2.registerTargets(
+                    request -> request.targetGroupArn(moto.arn(api)).targets(one -> one.id(host)));
+        }
+
+        try (ToolRunner.Run run = ToolRunner.withoutJbang("RollcallCommand")
+                .aws(moto.url())
+                .env("XDG_STATE_HOME", folder.toString())
+                .args("roll", "--aws-timeout=60s", "tg/" + api, "--", "sh", "-c", "cat >{}")
+                .under("sh", "-c", redirection, "sh")
+                .start(folder, "")) {
+            assertThat(run.exit()).as("%s", run).isZero();
+        }
+
+        assertThat(hosts).allSatisfy(host -> assertThat(folder.resolve(host)).hasBinaryContent(input));
     }
 }
