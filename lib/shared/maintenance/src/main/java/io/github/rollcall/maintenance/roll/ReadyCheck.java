@@ -6,6 +6,8 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +19,9 @@ import org.jspecify.annotations.NullMarked;
 final class ReadyCheck implements RunningWork {
     private static final Duration STABLE = Duration.ofSeconds(10);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** An attempt that takes longer is ended. The next one gets twice the time, in case the check is only slow. */
+    private static final Duration FIRST_LIMIT = Duration.ofSeconds(60);
 
     private final CompletableFuture<Optional<RollcallException>> ended = new CompletableFuture<>();
     private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
@@ -47,15 +52,18 @@ final class ReadyCheck implements RunningWork {
     private Optional<String> repeat(Supplier<RunningWork> attempts, Timeline time, Duration timeout) {
         long start = time.nanoTime();
         OptionalLong passingSince = OptionalLong.empty();
+        Duration limit = FIRST_LIMIT;
         while (!cancelled.isDone()) {
             long sent = time.nanoTime();
             RunningWork attempt = attempts.get();
-            time.await(timeout.plus(STABLE.multipliedBy(2)).minus(time.since(start)), attempt.ended(), cancelled);
+            Duration left = timeout.plus(STABLE.multipliedBy(2)).minus(time.since(start));
+            time.await(Collections.min(List.of(limit, left)), attempt.ended(), cancelled);
+            Optional<RollcallException> failure = attempt.ended()
+                    .getNow(Optional.of(new RollcallException(ExitCode.TEMPORARY, "the last attempt did not end")));
             if (!attempt.ended().isDone()) {
                 attempt.cancel();
-                return Optional.of("the last attempt did not end");
+                limit = limit.multipliedBy(2);
             }
-            Optional<RollcallException> failure = attempt.ended().join();
             if (failure.isPresent()) {
                 passingSince = OptionalLong.empty();
                 if (time.since(start).compareTo(timeout) >= 0) {
