@@ -104,8 +104,11 @@ final class RollPlanner {
         if (memory.stage instanceof Stage.Rolling) {
             moves.addAll(begun);
         }
-        memory.waits.keySet().retainAll(ongoingWaits);
-        memory.awaitedJobs.keySet().retainAll(ongoingWaits);
+        // A round whose read is incomplete cannot tell that a wait has ended.
+        if (fleet.setback().isEmpty() && fleet.isComplete()) {
+            memory.waits.keySet().retainAll(ongoingWaits);
+            memory.awaitedJobs.keySet().retainAll(ongoingWaits);
+        }
         return new RollPlan(
                 memory,
                 moves,
@@ -124,7 +127,7 @@ final class RollPlanner {
         memory.stop(new RollcallException(ExitCode.TEMPORARY, problem), Optional.empty());
     }
 
-    /** Returns true if a wait has lasted this long. A wait ends in the first round that does not ask about it. */
+    /** Starts or continues a wait, and returns true if it has lasted this long. It ends in the first round that does not continue it. */
     private boolean hasLasted(String wait, Duration limit) {
         ongoingWaits.add(wait);
         return view.since(memory.waits.computeIfAbsent(wait, _ -> view.at())).compareTo(limit) >= 0;

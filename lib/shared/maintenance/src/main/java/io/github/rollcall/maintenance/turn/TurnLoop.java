@@ -128,6 +128,7 @@ public final class TurnLoop {
      */
     public RegionSnapshot read(ReadNeeds balancers, Supplier<ReadNeeds> hosts) {
         collectWork();
+        failures.clear();
         SnapshotReader reader = services.reader();
         long at = reader.readBalancers(balancers);
         ReadNeeds needs = hosts.get();
@@ -138,7 +139,6 @@ public final class TurnLoop {
         isCurrent = () -> !received.isOlderThan(SNAPSHOT_LIFE, time)
                 && (view.ec2Setback().isPresent() || !sent.isOlderThan(LONGEST_READ, time));
         last = Optional.of(view);
-        failures.clear();
         Stream.concat(
                         balancers.balancers().stream().map(view::setback),
                         Stream.of(
