@@ -17,6 +17,8 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class HostCommands {
     private static final String ADDRESS = "{ip}";
+    private static final String SETSID = "/usr/bin/setsid";
     private static final int BUFFER_BYTES = 64 << 10;
 
     /** This much of the output of {@code --ready} is kept for its failure. */
@@ -144,8 +147,8 @@ final class HostCommands {
 
     /** The progress lines would erase a prompt on {@code /dev/tty}, so the command must fail instead of waiting for a reply. */
     private static List<String> withoutTerminal(List<String> words) {
-        return StatusLine.isAvailable()
-                ? Stream.concat(Stream.of("/usr/bin/setsid"), words.stream()).toList()
+        return StatusLine.isAvailable() && Files.isExecutable(Path.of(SETSID))
+                ? Stream.concat(Stream.of(SETSID), words.stream()).toList()
                 : words;
     }
 
