@@ -407,7 +407,7 @@ class RollCampaignTest {
                     .flatMap(id -> aws.instance(id).cordons())
                     .as(scene)
                     .allMatch(cordon -> cordon.kind() != Cordon.Kind.LASTING
-                            || cordon.missed().isPresent());
+                            || !cordon.missed().isEmpty());
         }
     }
 }

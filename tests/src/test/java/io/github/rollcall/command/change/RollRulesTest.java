@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -575,8 +576,8 @@ class RollRulesTest extends RollScene {
         assertThat(deployed).containsExactly("i-2", "i-3", "i-4");
         assertThat(aws.instance("i-1").cordons())
                 .singleElement()
-                .matches(cordon ->
-                        cordon.missed().isPresent() && cordon.members().size() == 1);
+                .matches(
+                        cordon -> !cordon.missed().isEmpty() && cordon.members().size() == 1);
     }
 
     @Test
@@ -685,7 +686,7 @@ class RollRulesTest extends RollScene {
 
         assertThat(aws.instance("i-1").cordons())
                 .singleElement()
-                .matches(cordon -> cordon.missed().isPresent());
+                .matches(cordon -> !cordon.missed().isEmpty());
         ends(0, roll().run("tg/web", "--only=i-1"));
         assertAllServeWithoutTags();
     }
@@ -759,7 +760,7 @@ class RollRulesTest extends RollScene {
 
         assertThat(aws.instance("i-1").cordons())
                 .singleElement()
-                .matches(cordon -> cordon.missed().isPresent());
+                .matches(cordon -> !cordon.missed().isEmpty());
     }
 
     @Test
@@ -777,5 +778,64 @@ class RollRulesTest extends RollScene {
         ends(0, roll().run("tg/web"));
 
         assertThat(deployed).containsExactly("i-2", "i-3", "i-4");
+    }
+
+    @Test
+    void aHostThatMissedRollsOfTwoFleetsNeedsBoth() {
+        group("admin", HOSTS);
+        ends(0, world.run(rc -> rc.takeOut("i-1")));
+        ends(0, roll().run("tg/web"));
+        ends(0, roll().run("tg/admin"));
+
+        ends(0, roll().run("tg/admin", "--only=i-1"));
+
+        assertThat(ends(0, world.run(rc -> rc.putBack("i-1"))))
+                .contains("missed the roll of tg/web")
+                .doesNotContain("roll of tg/admin");
+    }
+
+    @Test
+    void aNamedHostThatIsOutAndInStandbyCanCatchUp() {
+        ends(0, world.run(rc -> rc.takeOut("i-1")));
+        scaling.get("i-1").standby();
+        ends(0, roll().run("asg/web"));
+
+        ends(0, roll().run("asg/web", "--only=i-1"));
+
+        assertThat(deployed).endsWith("i-1");
+        assertThat(aws.instance("i-1").cordons())
+                .singleElement()
+                .matches(cordon -> cordon.missed().isEmpty());
+    }
+
+    @Test
+    void failedReadsDoNotRestartTheToleranceForAFailingHost() {
+        after(60, () -> web.failHealthChecks("i-1"));
+        for (int at = 100; at < 1_000; at += 30) {
+            after(at, () -> aws.fail("DescribeTargetHealth", "ServiceUnavailable", Duration.ofSeconds(8)));
+        }
+
+        assertThat(ends(75, roll().run("tg/web"))).contains("i-1 has failed for 60s");
+
+        assertThat(aws.elapsed()).isLessThan(Duration.ofMinutes(5));
+    }
+
+    @Test
+    void aThrottledReadOfTheGroupIsReportedAndRepeatedLessOften() {
+        after(5, () -> aws.fail("DescribeAutoScalingGroups", "Throttling", Duration.ofMinutes(2)));
+
+        assertThat(ends(0, roll().run("asg/web"))).contains("aws: warning", "aws: recovered");
+    }
+
+    @Test
+    void anAttemptOfReadyThatHangsIsRepeatedAndASlowOneCanFinish() {
+        Iterator<Integer> seconds =
+                Stream.concat(Stream.of(100_000), Stream.generate(() -> 100)).iterator();
+
+        ends(
+                0,
+                roll().readyAfter(_ -> SimulatedRoll.Work.after(
+                                world.simulation, Duration.ofSeconds(seconds.next()), () -> {}))
+                        .run("tg/web", "--only=i-1", "--ready=true"));
     }
 }

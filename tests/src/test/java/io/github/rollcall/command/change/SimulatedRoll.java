@@ -67,7 +67,7 @@ public final class SimulatedRoll {
     private final SimulatedScripts world;
     private String owner = SimulatedScripts.OPERATOR;
     private Function<String, RunningWork> command = _ -> Work.of(() -> {});
-    private Predicate<String> ready = _ -> true;
+    private Function<String, RunningWork> ready = _ -> Work.of(() -> {});
     private Supplier<List<RollWork.JobRun>> jobs = List::of;
     private UnaryOperator<ScriptClock> clock = UnaryOperator.identity();
     private Optional<StatusLine> terminal = Optional.empty();
@@ -94,7 +94,16 @@ public final class SimulatedRoll {
 
     /** Sets the result of {@code --ready}, if that option is given. */
     public SimulatedRoll ready(Predicate<String> isReady) {
-        ready = isReady;
+        return readyAfter(id -> Work.of(() -> {
+            if (!isReady.test(id)) {
+                throw new RollcallException(ExitCode.TEMPORARY, "it exited with 1");
+            }
+        }));
+    }
+
+    /** Sets attempts of {@code --ready} that run beside the roll. */
+    public SimulatedRoll readyAfter(Function<String, RunningWork> start) {
+        ready = start;
         return this;
     }
 
@@ -147,11 +156,7 @@ public final class SimulatedRoll {
 
             @Override
             public RunningWork ready(String id, Ec2Instance instance) {
-                return Work.of(() -> {
-                    if (!ready.test(id)) {
-                        throw new RollcallException(ExitCode.TEMPORARY, "it exited with 1");
-                    }
-                });
+                return ready.apply(id);
             }
 
             @Override

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -348,7 +347,7 @@ class RollcallStatusTest {
     void aMissedRollIsANote() {
         aws.instance("i-1")
                 .cordon(Cordons.ofInstance()
-                        .withMissed(Optional.of(
+                        .withMissed(List.of(
                                 new Cordon.MissedRoll("bob", "tg/web", Instant.parse("2027-01-09T08:00:00Z")))));
 
         for (Run run : List.of(status(), status("i-1"))) {
@@ -357,7 +356,7 @@ class RollcallStatusTest {
             assertThat(run.exit()).isZero();
         }
         assertThat(JsonParser.parseString(status("--json").out()).toString()).contains("""
-                "missedRoll":{"owner":"bob","fleet":"tg/web","time":"2027-01-09T08:00:00Z"}""");
+                "missedRolls":[{"owner":"bob","fleet":"tg/web","time":"2027-01-09T08:00:00Z"}]""");
     }
 
     @Test

@@ -421,7 +421,7 @@ class StatusRulesTest {
                 [{"host":"i-2","hostName":null,"hostAddress":"10.0.0.2","hostZone":"us-east-1a",\
                 "owner":"operator","since":"2026-01-01T00:00:00Z","reason":"bad disk",\
                 "wholeInstance":false,"kind":"lasting","state":"in force","run":"finished",\
-                "members":[{"loadBalancer":"tg/web","member":"i-2:80"}],"missedRoll":null}]""");
+                "members":[{"loadBalancer":"tg/web","member":"i-2:80"}],"missedRolls":[]}]""");
     }
 
     @Test

@@ -99,7 +99,7 @@ final class CordonSection {
             section.notes.add(
                     new Remark(name, id, (run == Cordon.Run.RUNNING ? "its script is running; " : "") + cordoned));
         }
-        cordon.missed().ifPresent(missed -> section.notes.add(new Remark(name, id, missed.describe())));
+        cordon.missed().forEach(missed -> section.notes.add(new Remark(name, id, missed.describe())));
         // A run deregisters its members only when every tool can see the cordon, and it fails if they stay registered.
         List<Remark> registered = run == Cordon.Run.RUNNING ? section.notes : section.problems;
         region.rowsOf(host.id()).stream()
@@ -146,7 +146,9 @@ final class CordonSection {
             members.add(member);
         }
         row.add("members", members);
-        row.add("missedRoll", cordon.missed().map(CordonSection::json).orElse(null));
+        JsonArray missed = new JsonArray();
+        cordon.missed().stream().map(CordonSection::json).forEach(missed::add);
+        row.add("missedRolls", missed);
         return row;
     }
 

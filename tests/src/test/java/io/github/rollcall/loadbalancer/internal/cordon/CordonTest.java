@@ -54,14 +54,16 @@ class CordonTest {
     @Test
     void aMissedRollHasItsOwnTagAndCountsEvenIfItIsDamaged() {
         Cordon missed = cordon(Kind.LASTING, new Scope.Instance(), new Task.Other(), WEB)
-                .withMissed(Optional.of(new Cordon.MissedRoll("colleague", "asg/web and api", NOW)));
+                .withMissed(List.of(new Cordon.MissedRoll("colleague", "asg/web and api", NOW)));
         Map<String, String> tags = CordonTags.format(ID, missed);
-        String key = "rollcall:cordon:5f0c1a2b:missed";
+        String key = CordonTags.missedKey("5f0c1a2b", "asg/web and api");
+
+        assertThat(key).matches("rollcall:cordon:5f0c1a2b:missed:[0-9a-f]{8}");
 
         assertThat(tags).containsEntry(key, "time=2027-01-09T08:00:00Z owner=colleague roll=asg/web and api");
         assertThat(CordonTags.parse(ID, tags)).containsExactly(missed);
         tags.put(key, "garbage");
-        assertThat(CordonTags.parse(ID, tags).getFirst().missed()).isPresent();
+        assertThat(CordonTags.parse(ID, tags).getFirst().missed()).hasSize(1);
         assertThat(CordonTags.format(new Cordon.MissedRoll("colleague", "asg/" + "x".repeat(255), NOW)))
                 .hasSize(CordonTags.LONGEST_VALUE);
     }

@@ -298,7 +298,7 @@ public final class CordonStore {
         }
         create(host, wanted);
         Predicate<String> isKept = key -> wanted.containsKey(key)
-                || (cordon.state() != Cordon.State.RETURNING && key.equals(CordonTags.missedKey(cordon.id())));
+                || (cordon.state() != Cordon.State.RETURNING && CordonTags.isMissedKey(cordon.id(), key));
         delete(host, key -> CordonTags.isOf(cordon.id(), key) && !isKept.test(key));
     }
 
@@ -336,11 +336,11 @@ public final class CordonStore {
 
     /** Records in a cordon that its host has missed a roll. */
     public void recordMissedRoll(InstanceCordons host, String id, MissedRoll roll) {
-        create(host, Map.of(CordonTags.missedKey(id), CordonTags.format(roll)));
+        create(host, Map.of(CordonTags.missedKey(id, roll.fleet()), CordonTags.format(roll)));
     }
 
-    public void clearMissedRoll(InstanceCordons host, String id) {
-        delete(host, CordonTags.missedKey(id)::equals);
+    public void clearMissedRoll(InstanceCordons host, String id, String fleet) {
+        delete(host, CordonTags.missedKey(id, fleet)::equals);
     }
 
     /** Adds members to a cordon, whoever else writes it. */

@@ -81,8 +81,13 @@ final class FleetSurvey {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         Scope scope = scope(id);
         List<TurnMember> members = members(id, host, scope, inFleet);
+        Optional<Verdict> out = takenOut(id, host, inFleet);
+        // A host that is out for a repair is often in standby too, and must be able to catch up with a missed roll.
+        boolean isCatchingUp =
+                out.filter(one -> one.standing() == Standing.NAMED_WHILE_OUT).isPresent() && !isStopped(host);
         Verdict verdict = lifecycle(host, inFleet)
-                .or(() -> takenOut(id, host, inFleet))
+                .filter(one -> !isCatchingUp || one.standing() != Standing.INACTIVE)
+                .or(() -> out)
                 .or(() -> deregistered(members))
                 .or(() -> byOtherRuns(host, scope, members))
                 .orElseGet(() -> byHealth(members, inFleet));
@@ -153,6 +158,11 @@ final class FleetSurvey {
                         .isPresent();
     }
 
+    /** Returns true for an instance that is not running. */
+    static boolean isStopped(InstanceCordons host) {
+        return host.instance().state() != Ec2Instance.State.RUNNING && CordonStore.isInEc2(host);
+    }
+
     /** A starting, stopped, standby or leaving instance gets no turn. */
     private Optional<Verdict> lifecycle(InstanceCordons host, Set<Placement> inFleet) {
         Ec2Instance.State state = host.instance().state();
@@ -162,7 +172,7 @@ final class FleetSurvey {
         if (state.isGone() || inGroup.contains("Terminat")) {
             return Optional.of(new Verdict(Standing.TERMINATING, "it is terminating"));
         }
-        if (state != Ec2Instance.State.RUNNING && CordonStore.isInEc2(host)) {
+        if (isStopped(host)) {
             return Optional.of(new Verdict(Standing.INACTIVE, "it is " + state.text()));
         }
         // A new host that is about to serve would keep the old release, so the roll waits for the end of its launch.

@@ -1,11 +1,9 @@
 package io.github.rollcall.maintenance.roll;
 
-import io.github.rollcall.aws.internal.Ec2Instance;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.Placement;
-import io.github.rollcall.maintenance.cordon.CordonStore;
 import io.github.rollcall.maintenance.turn.BalancerView;
 import io.github.rollcall.maintenance.turn.RegionSnapshot;
 import io.github.rollcall.maintenance.turn.TurnMember;
@@ -50,8 +48,7 @@ final class HarmRule {
             return wasFailing ? new Finding(host.id(), Condition.REPLACED, host.reason()) : fine;
         }
         if (host.standing() == FleetHost.Standing.INACTIVE) {
-            boolean hasStopped = host.host().instance().state() != Ec2Instance.State.RUNNING
-                    && CordonStore.isInEc2(host.host())
+            boolean hasStopped = FleetSurvey.isStopped(host.host())
                     && host.host().cordons().stream().noneMatch(Cordon::coversInstance);
             return hasStopped ? new Finding(host.id(), Condition.WITHDRAWN, host.reason()) : fine;
         }

@@ -136,10 +136,11 @@ final class CordonPlanner {
             List<Cordon> taken = takenOver(host, own).toList();
             draft.write(
                     host,
-                    own.withMissed(own.missed()
-                            .or(() -> taken.stream()
-                                    .flatMap(other -> other.missed().stream())
-                                    .max(Comparator.comparing(MissedRoll::time)))));
+                    own.withMissed(Stream.concat(Stream.of(own), taken.stream())
+                            .flatMap(cordon -> cordon.missed().stream())
+                            .distinct()
+                            .sorted(Comparator.comparing(MissedRoll::time))
+                            .toList()));
             for (Cordon other : taken) {
                 draft.add(TakeoverRule.without(other, own::concerns)
                         .<TurnStep>map(rest -> new TurnStep.Trim(host, rest))

@@ -223,7 +223,8 @@ public final class LastMemberGuard {
                     if (policy(one) == LastMember.KEEP) {
                         draft.warn(
                                 new Placement(key, row.member()),
-                                "another port of the instance keeps serving during the block");
+                                "another port of the instance keeps serving during the "
+                                        + draft.turn.terms().work());
                     }
                 }
             }

@@ -13,7 +13,9 @@ import io.github.rollcall.maintenance.turn.TurnPhase.Whereabouts;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -100,12 +102,15 @@ final class ReleasePlanner {
     }
 
     private Optional<RollcallException> missedRoll(InstanceCordons host) {
-        Optional<String> problem = ending(host).stream()
+        Map<String, String> byFleet = new TreeMap<>();
+        ending(host).stream()
                 .flatMap(cordon -> cordon.missed().stream())
-                .max(Comparator.comparing(MissedRoll::time))
-                .map(roll ->
+                .sorted(Comparator.comparing(MissedRoll::time))
+                .forEach(roll -> byFleet.put(
+                        roll.fleet(),
                         roll.describe() + ", so it may have an old release; to give it the release, run 'rollcall roll "
-                                + roll.fleet() + " --only " + host.id() + " -- COMMAND'");
+                                + roll.fleet() + " --only " + host.id() + " -- COMMAND'"));
+        Optional<String> problem = byFleet.values().stream().reduce((one, other) -> one + "; it also " + other);
         if (draft.turn.terms().purpose().equals(new Terms.PutBack(Terms.OnMissedRoll.WARN))) {
             problem.ifPresent(text -> draft.warn(host.id(), text));
             return Optional.empty();
@@ -144,7 +149,7 @@ final class ReleasePlanner {
                 host.id(),
                 own.with(released)
                         .with(Cordon.State.RETURNING, Optional.empty())
-                        .withMissed(Optional.empty()));
+                        .withMissed(List.of()));
         for (Cordon other : ending) {
             if (isWhole && written.isEmpty()) {
                 draft.info(host.id(), "ending its cordon (" + other.describe() + ")");

@@ -5,7 +5,6 @@ import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
-import io.github.rollcall.loadbalancer.internal.cordon.Cordon.MissedRoll;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Run;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Scope;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Was;
@@ -380,10 +379,11 @@ public final class ReturnPlanner {
         }
         draft.turn.written().forEach((host, own) -> {
             view.host(host).cordons().stream()
-                    .filter(other -> other.missed()
-                            .map(MissedRoll::fleet)
-                            .equals(draft.turn.terms().roll().map(Terms.Roll::fleet)))
-                    .forEach(other -> draft.add(new TurnStep.ClearMissedRoll(host, other.id())));
+                    .filter(other -> !other.missed().isEmpty())
+                    .forEach(other -> draft.add(new TurnStep.ClearMissedRoll(
+                            host,
+                            other.id(),
+                            draft.turn.terms().roll().orElseThrow().fleet())));
             if (!isGone(host)) {
                 draft.add(new TurnStep.Write(host, own.with(new Scope.Members()).with(List.of())));
             }

@@ -154,7 +154,7 @@ final class StepRunner {
                                         member(name, over.member().placement()).with(new TurnMember.Dropped()))
                                 .with(Optional.empty()));
             }
-            case TurnStep.ClearMissedRoll clear -> store.clearMissedRoll(host, clear.id());
+            case TurnStep.ClearMissedRoll clear -> store.clearMissedRoll(host, clear.id(), clear.fleet());
             case TurnStep.GiveUp giveUp -> store.giveUp(host, giveUp.last());
             case TurnStep.Forget forget -> {
                 store.stopRenewing(host, forget.id());

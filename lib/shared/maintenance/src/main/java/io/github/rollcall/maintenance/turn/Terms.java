@@ -88,4 +88,9 @@ public record Terms(Purpose purpose, Scope scope, Cordon.Origin origin, Duration
             case Roll _ -> "the command did not run";
         };
     }
+
+    /** Returns the word for what runs while the members are out. */
+    String work() {
+        return roll().isPresent() ? "command" : "block";
+    }
 }

@@ -152,12 +152,13 @@ public final class TurnPlanner {
         if (draft.holds(CordonHold.LOST)) {
             return;
         }
-        String work = draft.turn.terms().roll().isPresent() ? "command" : "block";
         for (TurnMember member : draft.turn.all()) {
             if (member.progress() instanceof TurnMember.Deregistered last
                     && last.sighting() != TurnMember.Sighting.REGISTERED_AGAIN
                     && DrainPlanner.traffic(draft.view, member).isRegistered()) {
-                draft.warn(member.placement(), "was registered again during the " + work + ", and may receive traffic");
+                draft.warn(
+                        member.placement(),
+                        "was registered again during the " + draft.turn.terms().work() + ", and may receive traffic");
                 draft.set(member.with(
                         new TurnMember.Deregistered(last.at(), last.times(), TurnMember.Sighting.REGISTERED_AGAIN)));
             }

@@ -29,7 +29,7 @@ public sealed interface TurnStep {
     record HandOver(String host, String id, Removed member) implements OfTags {}
 
     /** Deletes the record of a missed roll from another cordon. */
-    record ClearMissedRoll(String host, String id) implements OfTags {}
+    record ClearMissedRoll(String host, String id, String fleet) implements OfTags {}
 
     /** Stops renewing a cordon, and tries once to write its last state, so that the next run need not wait for it. */
     record GiveUp(String host, Cordon last) implements OfTags {}

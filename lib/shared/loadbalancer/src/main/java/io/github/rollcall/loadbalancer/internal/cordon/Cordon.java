@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * @param id distinguishes the cordons of an instance
  * @param renewed the time, by the clock of AWS, at which a running script last renewed the cordon
  * @param members the registrations that were removed
- * @param missed the last roll that skipped the instance because of this cordon
+ * @param missed for each fleet, the last roll that skipped the instance because of this cordon
  */
 @NullMarked
 public record Cordon(
@@ -25,7 +25,7 @@ public record Cordon(
         Origin origin,
         Optional<Instant> renewed,
         List<Removed> members,
-        Optional<MissedRoll> missed) {
+        List<MissedRoll> missed) {
     /** A running script renews its cordon at this interval. */
     public static final Duration RENEWAL = Duration.ofSeconds(15);
 
@@ -146,7 +146,7 @@ public record Cordon(
             Origin origin,
             Optional<Instant> renewed,
             List<Removed> members) {
-        this(id, kind, state, scope, origin, renewed, members, Optional.empty());
+        this(id, kind, state, scope, origin, renewed, members, List.of());
     }
 
     /** Returns true if this cordon keeps a member of its instance out. */
@@ -208,8 +208,8 @@ public record Cordon(
         return new Cordon(id, kind, state, changed, origin, renewed, members, missed);
     }
 
-    /** Returns this cordon with another record of a missed roll. */
-    public Cordon withMissed(Optional<MissedRoll> changed) {
+    /** Returns this cordon with other records of missed rolls. */
+    public Cordon withMissed(List<MissedRoll> changed) {
         return new Cordon(id, kind, state, scope, origin, renewed, members, changed);
     }
 }

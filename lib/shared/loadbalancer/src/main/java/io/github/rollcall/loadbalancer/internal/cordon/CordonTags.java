@@ -45,7 +45,7 @@ public final class CordonTags {
     private static final String REASON = ":reason";
     private static final String TASK = ":task";
     private static final String RENEWED = ":renewed";
-    private static final String MISSED = ":missed";
+    private static final String MISSED = ":missed:";
     private static final String MEMBERS = ":members:";
     private static final String JOB = "job=";
     private static final String ROLL = "roll=";
@@ -78,7 +78,7 @@ public final class CordonTags {
             case Task.Roll roll -> tags.put(key + TASK, ROLL + roll.fleet());
         }
         cordon.renewed().ifPresent(time -> tags.putAll(renewal(cordon.id(), time)));
-        cordon.missed().ifPresent(roll -> tags.put(missedKey(cordon.id()), format(roll)));
+        cordon.missed().forEach(roll -> tags.put(missedKey(cordon.id(), roll.fleet()), format(roll)));
         tags.putAll(members(instance, cordon.id(), cordon.members()));
         return tags;
     }
@@ -89,9 +89,14 @@ public final class CordonTags {
         return value.substring(0, Math.min(value.length(), LONGEST_VALUE));
     }
 
-    /** Returns the key of the tag that records a missed roll. */
-    public static String missedKey(String id) {
-        return PREFIX + id + MISSED;
+    /** Returns the key of the tag that records a missed roll of a fleet. */
+    public static String missedKey(String id, String fleet) {
+        return PREFIX + id + MISSED + Digests.of(fleet, 8);
+    }
+
+    /** Returns true if a tag records a missed roll in the cordon with this ID. */
+    public static boolean isMissedKey(String id, String key) {
+        return key.startsWith(PREFIX + id + MISSED);
     }
 
     /** Returns the tag that renews a cordon. */
@@ -167,7 +172,11 @@ public final class CordonTags {
                 origin,
                 time(tags.getOrDefault(key + RENEWED, "")),
                 members,
-                Optional.ofNullable(tags.get(missedKey(id))).map(CordonTags::missedRoll)));
+                tags.entrySet().stream()
+                        .filter(tag -> isMissedKey(id, tag.getKey()))
+                        .map(tag -> missedRoll(tag.getValue()))
+                        .sorted(Comparator.comparing(MissedRoll::time).thenComparing(MissedRoll::fleet))
+                        .toList()));
     }
 
     private static MissedRoll missedRoll(String value) {
