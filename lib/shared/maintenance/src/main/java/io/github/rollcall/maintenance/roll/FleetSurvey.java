@@ -81,13 +81,8 @@ final class FleetSurvey {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         Scope scope = scope(id);
         List<TurnMember> members = members(id, host, scope, inFleet);
-        Optional<Verdict> out = takenOut(id, host, inFleet);
-        // A host that is out for a repair is often in standby too, and must be able to catch up with a missed roll.
-        boolean isCatchingUp =
-                out.filter(one -> one.standing() == Standing.NAMED_WHILE_OUT).isPresent() && !isStopped(host);
-        Verdict verdict = lifecycle(host, inFleet)
-                .filter(one -> !isCatchingUp || one.standing() != Standing.INACTIVE)
-                .or(() -> out)
+        Verdict verdict = lifecycle(id, host, inFleet)
+                .or(() -> takenOut(id, host, inFleet))
                 .or(() -> deregistered(members))
                 .or(() -> byOtherRuns(host, scope, members))
                 .orElseGet(() -> byHealth(members, inFleet));
@@ -163,8 +158,8 @@ final class FleetSurvey {
         return host.instance().state() != Ec2Instance.State.RUNNING && CordonStore.isInEc2(host);
     }
 
-    /** A starting, stopped, standby or leaving instance gets no turn. */
-    private Optional<Verdict> lifecycle(InstanceCordons host, Set<Placement> inFleet) {
+    /** A starting, stopped, standby or leaving instance gets no turn. {@code --only} can name one in standby, so that it can catch up. */
+    private Optional<Verdict> lifecycle(String id, InstanceCordons host, Set<Placement> inFleet) {
         Ec2Instance.State state = host.instance().state();
         String inGroup = Optional.ofNullable(fleet.memberships().get(host.id()))
                 .map(AutoScalingReader.Membership::state)
@@ -185,13 +180,16 @@ final class FleetSurvey {
         return Optional.of(new Verdict(
                         isAboutToServe ? Standing.BUSY : Standing.INACTIVE,
                         "its state in Auto Scaling is " + Printable.escape(inGroup)))
-                .filter(_ -> !inGroup.equals("InService"));
+                .filter(_ -> !inGroup.equals("InService") && !(inGroup.equals("Standby") && isNamed(id, host)));
+    }
+
+    private boolean isNamed(String id, InstanceCordons host) {
+        return terms.only().stream().anyMatch(name -> FleetHost.isNamed(id, host, name));
     }
 
     private Optional<Verdict> takenOut(String id, InstanceCordons host, Set<Placement> inFleet) {
         Optional<Cordon> whole = lasting(host).filter(Cordon::coversInstance).findFirst();
-        boolean isNamed = terms.only().stream().anyMatch(name -> FleetHost.isNamed(id, host, name));
-        if (whole.isPresent() && isNamed) {
+        if (whole.isPresent() && isNamed(id, host)) {
             return byOtherRuns(host, new Scope.Instance(), List.of())
                     .filter(verdict -> verdict.standing() == Standing.BUSY)
                     .or(() -> Optional.of(new Verdict(Standing.NAMED_WHILE_OUT, "")));
