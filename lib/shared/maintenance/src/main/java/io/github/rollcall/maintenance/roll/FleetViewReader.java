@@ -191,7 +191,7 @@ final class FleetViewReader {
                 .filter(row -> row.state() == MemberHealth.State.OUT_OF_SERVICE)
                 .flatMap(row -> Stream.ofNullable(instances.get(row.member().id())))
                 .forEach(wanted::add);
-        return wanted;
+        return Set.copyOf(wanted);
     }
 
     private Map<String, Optional<String>> readGroup() {
