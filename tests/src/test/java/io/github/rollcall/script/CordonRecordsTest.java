@@ -182,7 +182,7 @@ class CordonRecordsTest {
 
         String log = ends(75, rc -> rc.whileOut("i-1", () -> hasRun.set(true)));
 
-        assertThat(log).contains("somebody else has ended the cordon", "Registration.of(\"tg/api\", \"i-1\", 8080)");
+        assertThat(log).contains("somebody else has ended the cordon", "rollcall put-back i-1");
         assertThat(aws.calls("RegisterTargets")).isEmpty();
         assertThat(hasRun).isFalse();
     }

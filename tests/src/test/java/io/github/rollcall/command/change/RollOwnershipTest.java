@@ -216,4 +216,21 @@ class RollOwnershipTest extends RollScene {
 
         assertThat(web.state("i-1")).isEqualTo(State.HEALTHY);
     }
+
+    @Test
+    void aHostWhoseTagsTheCommandDeletesIsNotForgotten() {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(ends(
+                            75,
+                            roll(_ -> 30, id -> aws.instance(id).deleteCordons())
+                                    .run("tg/web")))
+                    .contains("rollcall put-back i-1");
+        }
+        assertThat(deployed).containsExactly("i-1", "i-1");
+        assertThat(aws.calls("RegisterTargets")).isEmpty();
+
+        ends(0, roll().run("tg/web"));
+
+        assertAllServeWithoutTags();
+    }
 }

@@ -10,6 +10,13 @@ public enum CordonHold {
     UNSEEN,
     /** The cordon went unrenewed for so long that another run may be taking it over. */
     DOUBTFUL,
-    /** Somebody else has ended the cordon, or has taken it over. */
-    LOST
+    /** Somebody else has ended the cordon after a lapse, or has taken it over. */
+    LOST,
+    /** The cordon has vanished although it was renewed in time. No run does that, so a person or a tool has deleted the tags. */
+    DELETED;
+
+    /** Returns true if the run must leave the host alone. */
+    public boolean isLost() {
+        return this == LOST || this == DELETED;
+    }
 }

@@ -31,7 +31,12 @@ final class CordonLeases {
     private enum Sighting {
         NOT_YET,
         SEEN,
-        LOST
+        LOST,
+        DELETED;
+
+        boolean isLost() {
+            return this == LOST || this == DELETED;
+        }
     }
 
     private static final class Lease {
@@ -105,7 +110,7 @@ final class CordonLeases {
     /** Returns the hosts on which a cordon is still to be renewed. */
     synchronized List<InstanceCordons> hosts(String id) {
         return leases.getOrDefault(id, Map.of()).values().stream()
-                .filter(lease -> lease.isAccepted && lease.sighting != Sighting.LOST)
+                .filter(lease -> lease.isAccepted && !lease.sighting.isLost())
                 .map(lease -> lease.host)
                 .toList();
     }
@@ -127,7 +132,7 @@ final class CordonLeases {
     synchronized void noteRead(InstanceCordons listed, InstanceCordons current, Instant now) {
         for (String id : leases.keySet()) {
             find(listed.id(), id)
-                    .filter(lease -> lease.sighting != Sighting.LOST
+                    .filter(lease -> !lease.sighting.isLost()
                             && !listed.instance().state().isGone())
                     .ifPresent(lease -> {
                         lease.sighting = sighting(lease, listed, current, now);
@@ -147,7 +152,7 @@ final class CordonLeases {
         boolean isReplaced = hasLapsed(lease)
                 && current.cordons().stream().anyMatch(other -> TakeoverRule.isRival(own, other, other.run(now)));
         if (isMissing || isReplaced) {
-            return Sighting.LOST;
+            return hasLapsed(lease) || lease.doubted.isPresent() ? Sighting.LOST : Sighting.DELETED;
         }
         return shows(listed, lease) ? Sighting.SEEN : lease.sighting;
     }
@@ -170,8 +175,8 @@ final class CordonLeases {
     }
 
     private CordonHold hold(Lease lease, InstanceCordons current) {
-        if (lease.sighting == Sighting.LOST) {
-            return CordonHold.LOST;
+        if (lease.sighting.isLost()) {
+            return lease.sighting == Sighting.LOST ? CordonHold.LOST : CordonHold.DELETED;
         }
         if ((hasLapsed(lease) && !lease.isLapseNoticed)
                 || lease.doubted.filter(at -> !at.isOlderThan(DOUBT, time)).isPresent()) {

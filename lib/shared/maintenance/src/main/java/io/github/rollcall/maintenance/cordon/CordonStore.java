@@ -324,7 +324,7 @@ public final class CordonStore {
         CordonHold hold = leases.hold(host, last.id());
         stopRenewing(host, last.id());
         try {
-            if (TakeoverRule.isMark(last) && hold != CordonHold.LOST) {
+            if (TakeoverRule.isMark(last) && !hold.isLost()) {
                 delete(host, last.id());
             } else if (hold == CordonHold.OWN || hold == CordonHold.UNSEEN) {
                 save(host, last);

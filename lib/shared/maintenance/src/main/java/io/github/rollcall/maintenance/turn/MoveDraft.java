@@ -182,7 +182,7 @@ final class MoveDraft {
     /** Ends the turn in the way that its phase allows. */
     TurnMove fail(RollcallException error) {
         TurnPhase.Failed unchanged = new TurnPhase.Failed(error, Whereabouts.AS_BEFORE);
-        steps.removeIf(step -> !(step instanceof TurnStep.Forget));
+        steps.removeIf(step -> !(step instanceof TurnStep.Forget || step instanceof TurnStep.Leave));
         turn = turn.with(Optional.empty());
         return switch (turn.phase()) {
             case TurnPhase.Waiting _, TurnPhase.Cordoned _ -> enter(new TurnPhase.Deleting(unchanged));

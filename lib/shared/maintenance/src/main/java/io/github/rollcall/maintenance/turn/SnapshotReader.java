@@ -247,7 +247,7 @@ public final class SnapshotReader {
         Map<String, Map<String, CordonHold>> holds = store.holds(hosts);
         boolean isConfirmed = holds.values().stream()
                 .flatMap(ofId -> ofId.values().stream())
-                .allMatch(hold -> hold == CordonHold.OWN || hold == CordonHold.LOST);
+                .allMatch(hold -> hold == CordonHold.OWN || hold.isLost());
         confirmedAt = isConfirmed ? time.nanoTime() : confirmedAt;
         Ec2View ec2 = new Ec2View(
                 new TreeMap<>(hosts), holds, confirmedAt, needs.ec2(), store.ownIds(), store.now(), ec2Setback);

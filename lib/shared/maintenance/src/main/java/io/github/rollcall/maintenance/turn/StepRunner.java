@@ -112,7 +112,8 @@ final class StepRunner {
     }
 
     private void write(String name, TurnStep.OfTags step) {
-        boolean isLast = step instanceof TurnStep.GiveUp || step instanceof TurnStep.Forget;
+        boolean isLast =
+                step instanceof TurnStep.GiveUp || step instanceof TurnStep.Forget || step instanceof TurnStep.Leave;
         if (!isLast && (incomplete.contains(name) || !isCurrent.getAsBoolean())) {
             incomplete.add(name);
             return;
@@ -145,6 +146,7 @@ final class StepRunner {
                 store.delete(host, delete.id());
                 forget(name, host, delete.id());
             }
+            case TurnStep.Leave leave -> store.save(host, leave.record());
             case TurnStep.Trim trim -> store.save(host, trim.rest());
             case TurnStep.HandOver over -> {
                 store.addMembers(host, over.id(), List.of(over.member()));

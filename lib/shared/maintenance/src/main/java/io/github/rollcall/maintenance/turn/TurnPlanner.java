@@ -1,5 +1,6 @@
 package io.github.rollcall.maintenance.turn;
 
+import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Was;
 import io.github.rollcall.maintenance.cordon.CordonHold;
 import io.github.rollcall.maintenance.cordon.PutBackAdvice;
@@ -8,7 +9,9 @@ import io.github.rollcall.maintenance.turn.TurnPhase.Whereabouts;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Timeline;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -53,47 +56,70 @@ public final class TurnPlanner {
         return turn.phase() instanceof TurnPhase.Running || turn.phase() instanceof TurnPhase.Starting;
     }
 
-    /** A run that has lost its cordon changes nothing on that host. A command that has started there is awaited first. */
+    private static boolean hasLost(MoveDraft draft) {
+        return draft.holds(CordonHold.LOST) || draft.holds(CordonHold.DELETED);
+    }
+
+    /** A run that has lost its cordon changes no member of that host. A command that has started there is awaited first. */
     private static Optional<TurnMove> leaveLostHosts(MoveDraft draft) {
-        if (!draft.holds(CordonHold.LOST) || (isWorking(draft.turn) && !(draft.order instanceof TurnOrder.Abandon))) {
+        if (!hasLost(draft) || (isWorking(draft.turn) && !(draft.order instanceof TurnOrder.Abandon))) {
             return Optional.empty();
         }
         // Another put-back may have finished first. It is enough that no member is registered while a cordon covers it.
         boolean isNeeded = !(draft.turn.terms().purpose() instanceof Terms.PutBack);
-        List<String> lost = new ArrayList<>();
+        Map<String, Cordon> lost = new LinkedHashMap<>();
         draft.turn.written().forEach((host, own) -> {
-            if (draft.view.hold(host, own.id()) == CordonHold.LOST) {
+            if (draft.view.hold(host, own.id()).isLost()) {
                 draft.add(new TurnStep.Forget(host, own.id()));
                 draft.turn = draft.turn.withCordon(host, Optional.empty());
-                lost.add(host);
+                lost.put(host, own);
             }
         });
         if (!isNeeded) {
             return Optional.empty();
         }
-        for (String host : lost) {
-            draft.turn.on(host).stream()
-                    .filter(member -> member.isOurs() && member.progress() instanceof TurnMember.Deregistered)
-                    .forEach(member -> draft.warn(
-                            member.placement(),
-                            "was deregistered by this run, and is now left alone; "
-                                    + adviceAfterLoss(draft.view, member)));
+        lost.forEach((host, own) -> {
+            recordLoss(draft, host, own);
             draft.turn = draft.turn.without(host);
-        }
+        });
         RollcallException error = MoveDraft.temporary(
-                "somebody else has ended the cordon of " + String.join(", ", lost) + ", or has taken it over");
+                "somebody else has ended the cordon of " + String.join(", ", lost.keySet()) + ", or has taken it over");
         return Optional.of(
                 draft.turn.hosts().isEmpty()
                         ? draft.enter(new TurnPhase.Failed(error, Whereabouts.UNKNOWN))
                         : draft.fail(error));
     }
 
-    private static String adviceAfterLoss(RegionSnapshot view, TurnMember member) {
-        boolean isCaredFor = DrainPlanner.traffic(view, member).isRegistered()
-                || view.host(member.host()).cordons().stream().anyMatch(cordon -> cordon.concerns(member.placement()));
-        return isCaredFor
-                ? "check it with 'rollcall status " + member.host() + "'"
-                : PutBackAdvice.register(member.placement());
+    /**
+     * Names the members that the turn has removed. If a tool has deleted the tags, nothing records them any more. They then get a cordon
+     * that keeps nothing out, so that the next run finds them.
+     */
+    private static void recordLoss(MoveDraft draft, String host, Cordon own) {
+        List<Cordon.Removed> unrecorded = new ArrayList<>();
+        for (TurnMember member : draft.turn.on(host)) {
+            if (member.isOurs() && member.progress() instanceof TurnMember.Deregistered) {
+                boolean isCaredFor = draft.view.hold(host, own.id()) == CordonHold.LOST
+                        || DrainPlanner.traffic(draft.view, member).isRegistered()
+                        || draft.view.host(host).cordons().stream()
+                                .anyMatch(other -> other.concerns(member.placement()));
+                if (!isCaredFor) {
+                    unrecorded.add(member.removed());
+                }
+                draft.warn(
+                        member.placement(),
+                        "was deregistered by this run, and is now left alone; "
+                                + (isCaredFor
+                                        ? "check it with 'rollcall status " + host + "'"
+                                        : PutBackAdvice.putBack(host)));
+            }
+        }
+        if (!unrecorded.isEmpty()) {
+            draft.add(new TurnStep.Leave(
+                    host,
+                    own.with(new Cordon.Scope.Members())
+                            .with(unrecorded)
+                            .with(Cordon.State.RETURNING, Optional.empty())));
+        }
     }
 
     private static Optional<TurnMove> obey(MoveDraft draft) {
@@ -149,7 +175,7 @@ public final class TurnPlanner {
     }
 
     private static void warnOfRegistrations(MoveDraft draft) {
-        if (draft.holds(CordonHold.LOST)) {
+        if (hasLost(draft)) {
             return;
         }
         for (TurnMember member : draft.turn.all()) {

@@ -28,6 +28,9 @@ public sealed interface TurnStep {
     /** Records a member in another cordon, which then keeps it out. */
     record HandOver(String host, String id, Removed member) implements OfTags {}
 
+    /** Writes a last record on a host whose cordon was lost. */
+    record Leave(String host, Cordon record) implements OfTags {}
+
     /** Deletes the record of a missed roll from another cordon. */
     record ClearMissedRoll(String host, String id, String fleet) implements OfTags {}
 
