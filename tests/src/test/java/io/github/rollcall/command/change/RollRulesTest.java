@@ -93,6 +93,7 @@ class RollRulesTest extends RollScene {
         web.with("i-5", "i-6");
         aws.instance("i-1").state("stopped");
         scaling.get("i-2").standby();
+        web.deregister(member("i-2"));
         scaling.get("i-3").terminateAfter(Duration.ofHours(1));
         aws.instance("i-6").state("pending");
 
@@ -837,5 +838,16 @@ class RollRulesTest extends RollScene {
                 roll().readyAfter(_ -> SimulatedRoll.Work.after(
                                 world.simulation, Duration.ofSeconds(seconds.next()), () -> {}))
                         .run("tg/web", "--only=i-1", "--ready=true"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tg/web", "asg/web"})
+    void aHostInStandbyThatStillServesGetsTheCommand(String fleet) {
+        scaling.get("i-2").standby();
+
+        ends(0, roll().run(fleet));
+
+        assertThat(deployed).isEqualTo(HOSTS);
+        assertAllServeWithoutTags();
     }
 }

@@ -37,18 +37,20 @@ import org.jspecify.annotations.NullMarked;
 /** Decides which hosts of a fleet get a turn, in which order, and what leaves during it. It is a pure function. */
 @NullMarked
 final class FleetSurvey {
+    static final String STANDBY = "Standby";
+
     private record Verdict(Standing standing, String reason) {}
 
     private final RollTerms terms;
     private final FleetView fleet;
     private final RegionSnapshot view;
-    private final Predicate<Cordon> isOwn;
+    private final RollMemory memory;
     private final String key;
 
-    FleetSurvey(RollTerms terms, FleetView fleet, Predicate<Cordon> isOwn) {
+    FleetSurvey(RollTerms terms, FleetView fleet, RollMemory memory) {
         this.terms = terms;
         this.fleet = fleet;
-        this.isOwn = isOwn;
+        this.memory = memory;
         view = fleet.region();
         key = terms.key();
     }
@@ -73,7 +75,8 @@ final class FleetSurvey {
 
     private FleetHost host(String id, InstanceCordons all) {
         InstanceCordons host = new InstanceCordons(
-                all.instance(), all.cordons().stream().filter(isOwn.negate()).toList());
+                all.instance(),
+                all.cordons().stream().filter(cordon -> !memory.isOwn(cordon)).toList());
         Set<Placement> inFleet = Stream.concat(
                         view.rowsOf(host).stream().map(Row::placement).filter(this::isInFleet),
                         recordedIn(terms, view, host))
@@ -158,7 +161,7 @@ final class FleetSurvey {
         return host.instance().state() != Ec2Instance.State.RUNNING && CordonStore.isInEc2(host);
     }
 
-    /** A starting, stopped, standby or leaving instance gets no turn. {@code --only} can name one in standby, so that it can catch up. */
+    /** A starting, stopped or leaving instance gets no turn. One in standby gets it only if it serves, or if {@code --only} names it. */
     private Optional<Verdict> lifecycle(String id, InstanceCordons host, Set<Placement> inFleet) {
         Ec2Instance.State state = host.instance().state();
         String inGroup = Optional.ofNullable(fleet.memberships().get(host.id()))
@@ -170,17 +173,19 @@ final class FleetSurvey {
         if (isStopped(host)) {
             return Optional.of(new Verdict(Standing.INACTIVE, "it is " + state.text()));
         }
+        boolean isServing = (terms.isBalancer()
+                        ? inFleet.stream()
+                        : view.rowsOf(host).stream().map(Row::placement))
+                .map(this::state)
+                .anyMatch(health -> health == State.IN_SERVICE || health == State.INITIAL);
+        if (inGroup.equals("InService")
+                || (inGroup.equals(STANDBY) && (isServing || memory.standbys.contains(id) || isNamed(id, host)))) {
+            return Optional.empty();
+        }
         // A new host that is about to serve would keep the old release, so the roll waits for the end of its launch.
-        boolean isAboutToServe = inGroup.startsWith("Pending")
-                && (terms.isBalancer()
-                                ? inFleet.stream()
-                                : view.rowsOf(host).stream().map(Row::placement))
-                        .map(this::state)
-                        .anyMatch(health -> health == State.IN_SERVICE || health == State.INITIAL);
         return Optional.of(new Verdict(
-                        isAboutToServe ? Standing.BUSY : Standing.INACTIVE,
-                        "its state in Auto Scaling is " + Printable.escape(inGroup)))
-                .filter(_ -> !inGroup.equals("InService") && !(inGroup.equals("Standby") && isNamed(id, host)));
+                inGroup.startsWith("Pending") && isServing ? Standing.BUSY : Standing.INACTIVE,
+                "its state in Auto Scaling is " + Printable.escape(inGroup)));
     }
 
     private boolean isNamed(String id, InstanceCordons host) {

@@ -57,6 +57,9 @@ final class RollMemory {
     /** Holds the finished hosts that have failed their health checks, and have not been fine since. */
     final Set<String> failing = new HashSet<>();
 
+    /** Holds the hosts that served in standby. They keep their turns when they are drained. */
+    final Set<String> standbys = new HashSet<>();
+
     /** Holds the start of each wait that is going on. */
     final Map<String, Long> waits = new HashMap<>();
 
@@ -83,6 +86,7 @@ final class RollMemory {
         copy.finished.putAll(finished);
         copy.failed.putAll(failed);
         copy.failing.addAll(failing);
+        copy.standbys.addAll(standbys);
         copy.waits.putAll(waits);
         copy.awaitedJobs.putAll(awaitedJobs);
         copy.turnsOn.putAll(turnsOn);

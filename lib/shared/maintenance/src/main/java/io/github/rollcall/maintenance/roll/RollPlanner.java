@@ -1,6 +1,7 @@
 package io.github.rollcall.maintenance.roll;
 
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.AutoScalingReader.Membership;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Kind;
 import io.github.rollcall.loadbalancer.internal.cordon.Cordon.Run;
@@ -68,7 +69,15 @@ final class RollPlanner {
         this.memory = memory;
         this.fleet = fleet;
         view = fleet.region();
-        new FleetSurvey(terms, fleet, memory::isOwn).hosts().forEach(host -> hosts.put(host.id(), host));
+        new FleetSurvey(terms, fleet, memory).hosts().forEach(host -> hosts.put(host.id(), host));
+        for (FleetHost host : hosts.values()) {
+            Membership group = fleet.memberships().get(host.host().id());
+            if (group != null
+                    && group.state().equals(FleetSurvey.STANDBY)
+                    && host.standing().needsTurn()) {
+                memory.standbys.add(host.id());
+            }
+        }
     }
 
     static RollPlan plan(RollTerms terms, RollMemory memory, List<Turn> turns, FleetView fleet) {
