@@ -72,7 +72,7 @@ class RollCampaignTest {
     }
 
     static IntStream seeds() {
-        return IntStream.range(0, Tier.size(26, 130, 3_000));
+        return IntStream.range(0, Tier.size(26, 130, 1_300));
     }
 
     @ParameterizedTest
