@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code examples/operator/reboot.sh} against a host that goes through a list of states. {@code DeployGuideTest} reboots a real one. */
+@Tag("command")
 class RebootScriptTest {
     /** The first line of the file {@code states} has the host's boot ID and systemd's state, or {@code off}. */
     private static final String SSH = """
