@@ -29,7 +29,7 @@ final class SshAccess {
             [Install]
             WantedBy=multi-user.target
             END
-            apt-get update; apt-get install -y openssh-server sudo
+            apt-get update; apt-get install -y -o Dpkg::Options::=--force-confnew openssh-server sudo
             systemctl enable --now boot-id ssh
             useradd --create-home --shell /bin/bash admin
             echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin
