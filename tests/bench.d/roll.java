@@ -49,7 +49,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 class RollBench {
     private static final Duration STAGGER = Duration.ofSeconds(7);
-    private static final Duration LONG_DELAY = Duration.ofSeconds(300);
+    private static final Duration LONG_DELAY = Duration.ofMinutes(5);
     private static final Duration SHORT_DELAY = Duration.ofSeconds(30);
     private static final Duration FIRST_HEALTH_CHECKS = Duration.ofSeconds(10);
 

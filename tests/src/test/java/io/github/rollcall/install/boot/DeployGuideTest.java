@@ -13,15 +13,17 @@ class DeployGuideTest extends WebGroupScene {
     private static final String RELEASE = "--parallel 25%";
 
     /** The host cannot serve for a while, and the restart of nginx must not register it. */
-    private static final String DEPLOY = """
-            #!/bin/sh -e
-            systemctl stop nginx
-            sleep 2
-            %s
-            systemctl restart nginx
-            systemctl start elb-presence@nginx
-            systemctl show --value -p StatusText elb-presence@nginx | grep cordoned
-            """;
+    private static String deployScript(String installation) {
+        return """
+                #!/bin/sh -e
+                systemctl stop nginx
+                sleep 2
+                %s
+                systemctl restart nginx
+                systemctl start elb-presence@nginx
+                systemctl show --value -p StatusText elb-presence@nginx | grep cordoned
+                """.formatted(installation);
+    }
 
     private static final String PLAYBOOK = """
             - hosts: web
@@ -110,8 +112,7 @@ class DeployGuideTest extends WebGroupScene {
 
     private void provideTheScript(String installation) {
         for (Instance instance : instances) {
-            instance.guest()
-                    .sh("cd /home/admin; echo '" + DEPLOY.formatted(installation) + "' >deploy; chmod +x deploy");
+            instance.guest().sh("cd /home/admin; echo '" + deployScript(installation) + "' >deploy; chmod +x deploy");
         }
     }
 

@@ -18,36 +18,40 @@ final class SshAccess {
     private static final String CLIENT = "/usr/bin/ssh";
 
     /** Guests share this machine's kernel, so each boot mounts its own boot ID, as container managers do. */
-    private static final String PREPARE_HOST = """
-            cat >/etc/systemd/system/boot-id.service <<'END'
-            [Unit]
-            Before=ssh.service
-            [Service]
-            Type=oneshot
-            RemainAfterExit=yes
-            ExecStart=sh -ec 'cd /proc/sys/kernel/random; cat uuid >/run/boot-id; mount --bind /run/boot-id boot_id'
-            [Install]
-            WantedBy=multi-user.target
-            END
-            apt-get update; apt-get install -y -o Dpkg::Options::=--force-confnew openssh-server sudo
-            systemctl enable --now boot-id ssh
-            useradd --create-home --shell /bin/bash admin
-            echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin
-            mkdir /home/admin/.ssh
-            echo '%s' >/home/admin/.ssh/authorized_keys
-            """;
+    private static String hostPreparation(String publicKey) {
+        return """
+                cat >/etc/systemd/system/boot-id.service <<'END'
+                [Unit]
+                Before=ssh.service
+                [Service]
+                Type=oneshot
+                RemainAfterExit=yes
+                ExecStart=sh -ec 'cd /proc/sys/kernel/random; cat uuid >/run/boot-id; mount --bind /run/boot-id boot_id'
+                [Install]
+                WantedBy=multi-user.target
+                END
+                apt-get update; apt-get install -y -o Dpkg::Options::=--force-confnew openssh-server sudo
+                systemctl enable --now boot-id ssh
+                useradd --create-home --shell /bin/bash admin
+                echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin
+                mkdir /home/admin/.ssh
+                echo '%s' >/home/admin/.ssh/authorized_keys
+                """.formatted(publicKey);
+    }
 
     /** Stands in for the AWS CLI and its plugin. It connects its standard streams to the instance's sshd. */
-    private static final String SESSION_MANAGER = """
-            #!/bin/bash
-            [ "$1 $2 $3 ${*:5}" = 'ssm start-session --target --document-name AWS-StartSSHSession --parameters portNumber=22' ] || exit 64
-            case $4 in
-            %s*) exit 255 ;;
-            esac
-            exec 3<>/dev/tcp/127.0.0.1/$port
-            cat <&3 2>/dev/null &
-            exec cat >&3
-            """;
+    private static String sessionManager(String portCases) {
+        return """
+                #!/bin/bash
+                [ "$1 $2 $3 ${*:5}" = 'ssm start-session --target --document-name AWS-StartSSHSession --parameters portNumber=22' ] || exit 64
+                case $4 in
+                %s*) exit 255 ;;
+                esac
+                exec 3<>/dev/tcp/127.0.0.1/$port
+                cat <&3 2>/dev/null &
+                exec cat >&3
+                """.formatted(portCases);
+    }
 
     private final Fleet fleet;
     private final Workstation workstation;
@@ -74,7 +78,7 @@ final class SshAccess {
                 StrictHostKeyChecking accept-new
                 """.formatted(home));
         for (Instance instance : instances) {
-            instance.guest().sh(PREPARE_HOST.formatted(Files.readString(home.resolve("key.pub"))));
+            instance.guest().sh(hostPreparation(Files.readString(home.resolve("key.pub"))));
             config.append("Host %s\n  HostName 127.0.0.1\n  Port %d\n"
                     .formatted(instance.guest().address(), port(instance)));
         }
@@ -93,7 +97,7 @@ final class SshAccess {
         Files.writeString(workstation.folder().resolve("ssh-config"), config);
         Programs.write(
                 workstation.bin().resolve("aws"),
-                SESSION_MANAGER.formatted(instances.stream()
+                sessionManager(instances.stream()
                         .map(instance -> "%s) port=%d ;;\n".formatted(instance.id(), port(instance)))
                         .collect(Collectors.joining())));
     }
