@@ -19,9 +19,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -849,5 +851,72 @@ class RollRulesTest extends RollScene {
 
         assertThat(deployed).isEqualTo(HOSTS);
         assertAllServeWithoutTags();
+    }
+
+    @Test
+    void turnsWithdrawTheirCordonsIfTheirOnlyPartnerLeaves() {
+        Set<String> cordonedAgain = new HashSet<>();
+        aws.afterEachCall(call -> {
+            if (web.state("i-1") == State.HEALTHY
+                    && !aws.instance("i-4").cordons().isEmpty()
+                    && cordonedAgain.add("i-4")) {
+                web.deregister(member("i-1"));
+            }
+            assertThat(HOSTS).anyMatch(id -> web.state(id) == State.HEALTHY);
+        });
+
+        ends(0, roll().run("tg/web", "--parallel=3"));
+
+        assertThat(deployed).containsExactlyInAnyOrderElementsOf(HOSTS).startsWith("i-1", "i-2");
+    }
+
+    @Test
+    void aRollThatHasBegunOutlastsAnUnreachableAws() {
+        after(20, () -> aws.down(Duration.ofMinutes(1)));
+
+        ends(0, roll().run("tg/web"));
+
+        assertThat(deployed).isEqualTo(HOSTS);
+    }
+
+    @Test
+    void aRollRefusesToStartBesideARollOfItsHostsGroup() {
+        group("api", List.of("i-3", "i-4"));
+        List<Result> others = new ArrayList<>();
+
+        ends(
+                0,
+                roll(_ -> others.add(new SimulatedRoll(world).as(COLLEAGUE).run("tg/api")))
+                        .run("asg/web", "--only=i-1"));
+
+        assertThat(ends(75, others.getFirst())).contains("still running");
+    }
+
+    @Test
+    void aJoiningHostThatNothingChecksIsAwaitedAndThenStopsTheRoll() {
+        String log = ends(78, roll(_ -> aws.group("web").instance("i-9")).run("asg/web", "--except=i-2,i-3,i-4"));
+
+        assertThat(log).contains("it is new, and is not in service yet", "add --ready");
+        assertThat(deployed).containsExactly("i-1");
+    }
+
+    @Test
+    void aCordonedMemberIsNoPartnerAlthoughItIsStillInService() {
+        group("api", List.of("i-1", "i-9"));
+        aws.instance("i-9").cordon(Cordons.ofInstance());
+
+        assertThat(ends(75, roll().run("tg/web"))).contains("is the last healthy member", "nothing was changed");
+
+        assertOnlyReads();
+    }
+
+    @Test
+    void aHostThatReturnsElsewhereDoesNotRelieveALastMember() {
+        group("api", List.of("i-4"));
+
+        assertThat(ends(75, roll().run("tg/web")))
+                .contains("tg/api: i-4:8080 is the last healthy member", "nothing was changed");
+
+        assertOnlyReads();
     }
 }
