@@ -871,7 +871,7 @@ class RollRulesTest extends RollScene {
     }
 
     @Test
-    void aRollThatHasBegunOutlastsAnUnreachableAws() {
+    void aRollThatHasBegunOutlastsAnOutageOfAws() {
         after(20, () -> aws.down(Duration.ofMinutes(1)));
 
         ends(0, roll().run("tg/web"));
