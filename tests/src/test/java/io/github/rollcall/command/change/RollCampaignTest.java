@@ -202,7 +202,7 @@ class RollCampaignTest {
                             () -> Optional.of(host)
                                     .filter(id -> aws.instance(id).cordons().isEmpty())
                                     .ifPresent(id -> jobsSince.put(id, aws.elapsed())));
-                    world.simulation.after(at.plusMinutes(3), () -> jobsSince.remove(host));
+                    world.simulation.after(at.dividedBy(4).plusMinutes(3), () -> jobsSince.remove(host));
                 }
                 case OUTAGE -> later.accept(() -> aws.down(Duration.ofSeconds(20 + random.nextInt(150))));
                 case HOST_FAILS -> later.accept(() -> change(host, () -> web.failHealthChecks(host)));

@@ -49,7 +49,8 @@ final class OptionalRead {
                 warning.accept(e);
             }
             isFailing = true;
-            pause = AFTER_FAILURE;
+            // A server error has cost no timeout, and the next round must not decide by the old result.
+            pause = e.isTransient() && !AwsErrors.code(e).isEmpty() ? interval : AFTER_FAILURE;
         }
         next = time.nanoTime() + pause.toNanos();
     }
