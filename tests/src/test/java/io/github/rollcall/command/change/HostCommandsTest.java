@@ -1,6 +1,7 @@
 package io.github.rollcall.command.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.aws.internal.Ec2Instance;
 import io.github.rollcall.tool.RollcallException;
@@ -202,5 +203,14 @@ class HostCommandsTest {
             assertThat(folder.resolve("i-3")).hasContent("version1");
             assertThat(failures(large, "i-4")).singleElement().asString().contains("the file has changed");
         }
+    }
+
+    @Test
+    void anUnreadableFileIsNotTakenForAnEmptyInput() throws IOException {
+        Path path = Files.writeString(folder.resolve("input"), "release");
+        FileChannel file = FileChannel.open(path);
+        file.close();
+
+        assertThatThrownBy(() -> CommandInput.of(file, 100)).hasMessageContaining("cannot read the standard input");
     }
 }

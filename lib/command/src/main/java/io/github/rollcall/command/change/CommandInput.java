@@ -1,6 +1,8 @@
 package io.github.rollcall.command.change;
 
 import io.github.rollcall.process.ChildProcess;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
 import java.io.ByteArrayInputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -125,7 +127,16 @@ public sealed interface CommandInput {
     }
 
     /** Returns the rest of a file, and leaves the caller's position in it. A file within the limit is copied, so that it may change. */
-    static CommandInput of(FileChannel file, int limit) throws IOException {
+    static CommandInput of(FileChannel file, int limit) {
+        try {
+            return copyOrInPlace(file, limit);
+        } catch (IOException e) {
+            throw new RollcallException(
+                    ExitCode.USAGE, "cannot read the standard input: " + RollcallException.reason(e), e);
+        }
+    }
+
+    private static CommandInput copyOrInPlace(FileChannel file, int limit) throws IOException {
         long start = file.position();
         if (file.size() - start > limit) {
             return new InPlace(file);
@@ -146,7 +157,9 @@ public sealed interface CommandInput {
         FileInputStream in = new FileInputStream(FileDescriptor.in);
         try {
             // A device or a file of /proc has no size.
-            return in.getChannel().size() > 0 ? of(in.getChannel(), MOST_BYTES) : new Buffered(in, MOST_BYTES);
+            return in.getChannel().position() < in.getChannel().size()
+                    ? of(in.getChannel(), MOST_BYTES)
+                    : new Buffered(in, MOST_BYTES);
         } catch (IOException notSeekable) {
             return new Buffered(in, MOST_BYTES);
         }

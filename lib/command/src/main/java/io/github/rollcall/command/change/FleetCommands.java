@@ -234,6 +234,7 @@ public final class FleetCommands {
             @Override
             public void prepare(String id, Ec2Instance instance) {
                 var _ = commands.words(id, instance);
+                var _ = commands.input();
                 var _ = options.ready().map(line -> HostCommands.filled(line, id, instance));
             }
 

@@ -101,7 +101,8 @@ final class HostCommands {
         return words;
     }
 
-    private synchronized CommandInput input() {
+    /** Opens the input at the first call, and fails if it cannot be read. */
+    synchronized CommandInput input() {
         if (opened == null) {
             opened = input.get();
         }
