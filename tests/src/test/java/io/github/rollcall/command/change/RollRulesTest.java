@@ -919,4 +919,11 @@ class RollRulesTest extends RollScene {
 
         assertOnlyReads();
     }
+
+    @Test
+    void anEmptyFleetIsRefused() {
+        aws.targetGroup("empty");
+
+        assertThat(ends(78, roll().run("tg/empty"))).contains("tg/empty has no members");
+    }
 }
