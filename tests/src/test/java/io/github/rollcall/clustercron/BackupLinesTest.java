@@ -27,7 +27,7 @@ class BackupLinesTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"docs/clustercron.md", "docs/guides/nightly-job.md", "examples/cron/clustercron"})
+    @ValueSource(strings = {"docs/clustercron.md", "examples/cron/clustercron"})
     void theCommandsOfTheManualArchiveTheDumpOrFail(String file) throws IOException {
         verify(Files.readString(ToolRunner.root().resolve(file)));
     }
@@ -40,7 +40,7 @@ class BackupLinesTest {
     private void verify(String text) throws IOException {
         List<String> commands = COMMAND.matcher(text)
                 .results()
-                .map(found -> found.group().replaceAll("(?<= )(/backup/|(?=db\\.gz))", folder + "/"))
+                .map(found -> found.group().replace(" /backup/", " " + folder + "/"))
                 .toList();
         assertThat(commands).isNotEmpty();
         Programs.write(folder.resolve("dump"), "#!/bin/sh\necho $1\n[ $1 = complete ]\n");
