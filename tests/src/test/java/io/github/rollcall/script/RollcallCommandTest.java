@@ -52,6 +52,17 @@ class RollcallCommandTest {
         }
     }
 
+    /** The roll's timeout is longer than the test's, so a roll that waits fails the test. */
+    @Test
+    void aRollThatHasNotBegunDoesNotWaitForAnUnreachableAws(@TempDir Path home) {
+        InProcess.Run run = InProcess.script("RollcallCommand")
+                .env("HOME", home.toString())
+                .args("roll", "asg/web", "--timeout=1h", "--", "true")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(69);
+    }
+
     /** The input is larger than the buffer of a pipe, and is not valid text. */
     @ParameterizedTest
     @ValueSource(strings = {"exec \"$@\" <input", "cat input | \"$@\""})
@@ -61,20 +72,22 @@ class RollcallCommandTest {
         Files.write(folder.resolve("input"), input);
         // These addresses belong to no instance, so the roll does not wait for cordons.
         List<String> hosts = List.of("10.0.0.1", "10.0.0.2", "10.0.0.3");
-        Moto moto = Moto.shared();
-        String api = moto.targetGroup(TargetTypeEnum.IP);
-        for (String host : hosts) {
-            moto.elbv2.registerTargets(
-                    request -> request.targetGroupArn(moto.arn(api)).targets(one -> one.id(host)));
-        }
+        // A roll reads every load balancer of its region, and the shared moto has hundreds.
+        try (Moto moto = Moto.start()) {
+            String api = moto.targetGroup(TargetTypeEnum.IP);
+            for (String host : hosts) {
+                moto.elbv2.registerTargets(
+                        request -> request.targetGroupArn(moto.arn(api)).targets(one -> one.id(host)));
+            }
 
-        try (ToolRunner.Run run = ToolRunner.withoutJbang("RollcallCommand")
-                .aws(moto.url())
-                .env("XDG_STATE_HOME", folder.toString())
-                .args("roll", "--aws-timeout=60s", "tg/" + api, "--", "sh", "-c", "cat >{}")
-                .under("sh", "-c", redirection, "sh")
-                .start(folder, "")) {
-            assertThat(run.exit()).as("%s", run).isZero();
+            try (ToolRunner.Run run = ToolRunner.withoutJbang("RollcallCommand")
+                    .aws(moto.url())
+                    .env("XDG_STATE_HOME", folder.toString())
+                    .args("roll", "--aws-timeout=60s", "tg/" + api, "--", "sh", "-c", "cat >{}")
+                    .under("sh", "-c", redirection, "sh")
+                    .start(folder, "")) {
+                assertThat(run.exit()).as("%s", run).isZero();
+            }
         }
 
         assertThat(hosts).allSatisfy(host -> assertThat(folder.resolve(host)).hasBinaryContent(input));
