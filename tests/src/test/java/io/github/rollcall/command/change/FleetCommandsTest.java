@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -463,5 +464,16 @@ class FleetCommandsTest {
 
         assertThat(exits(0, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE)))
                 .containsSubsequence("waiting for another member", "waiting for the cordon", "waiting for the drain");
+    }
+
+    @Test
+    void aDryRunSearchesAllOfALargeRegion() {
+        IntStream.range(0, 100).forEach(n -> aws.targetGroup("x%03d".formatted(n)));
+        aws.targetGroup("z").with("i-1", "i-2");
+
+        exits(0, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE), "--dry-run");
+        assertThat(printed()).contains("drain tg/z i-1:8080");
+        exits(0, roll("web", "true"), "--dry-run");
+        assertThat(printed()).contains("  drain tg/z i-1:8080");
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * @param instances the ID of the instance or stand-in of each host that the roll has ever seen, by the ID or address of the host
  * @param memberships the last known state of the instances in their Auto Scaling groups
  * @param jobs the runs of clustercron by instance
- * @param isComplete false if the fleet has a host in a load balancer that this round has not read
+ * @param isComplete false until the region has been searched, or if a host is in a load balancer that this round has not read
  * @param setback the worst failure of this round
  */
 @NullMarked

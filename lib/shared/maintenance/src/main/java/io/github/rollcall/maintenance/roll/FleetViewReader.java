@@ -115,8 +115,8 @@ final class FleetViewReader {
                 .flatMap(Optional::stream)
                 .min(Comparator.comparing((Setback one) -> one.error().isTransient())
                         .thenComparingLong(Setback::since));
-        return new FleetView(
-                region, new TreeMap<>(instances), Map.copyOf(memberships), jobs, balancers.containsAll(watched), worst);
+        boolean isComplete = region.search().isAfter(start) && balancers.containsAll(watched);
+        return new FleetView(region, new TreeMap<>(instances), Map.copyOf(memberships), jobs, isComplete, worst);
     }
 
     private boolean isInactive(InstanceCordons host) {

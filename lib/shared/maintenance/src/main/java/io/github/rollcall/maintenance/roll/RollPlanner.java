@@ -182,7 +182,7 @@ final class RollPlanner {
     /** Unknown is never success, so nothing begins or ends by an incomplete read. */
     private Optional<Wait> unread() {
         if (fleet.setback().isEmpty()) {
-            return Optional.of(Wait.NONE).filter(_ -> !fleet.isComplete());
+            return Optional.of(view.search().awaited()).filter(_ -> !fleet.isComplete());
         }
         Setback setback = fleet.setback().get();
         // No host is out yet, so the roll does not wait if AWS is unreachable or there are no credentials.

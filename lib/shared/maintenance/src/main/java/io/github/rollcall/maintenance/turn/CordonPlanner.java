@@ -169,7 +169,10 @@ final class CordonPlanner {
         if (!draft.turn.needsSearch() || view.search().isAfter(draft.turn.since())) {
             return Optional.empty();
         }
-        return Optional.of(view.search().setback().map(draft::retry).orElseGet(() -> draft.waitFor(Wait.NONE)));
+        return Optional.of(view.search()
+                .setback()
+                .map(draft::retry)
+                .orElseGet(() -> draft.waitFor(view.search().awaited())));
     }
 
     /** Updates the members, and returns the decision unless all their load balancers have been read. */

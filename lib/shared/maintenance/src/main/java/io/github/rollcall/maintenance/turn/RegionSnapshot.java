@@ -65,8 +65,19 @@ public final class RegionSnapshot {
      * The search of all load balancers in the region.
      *
      * @param at the start of the last complete search
+     * @param unread the number of load balancers that the current search has left to later rounds
      */
-    public record Search(OptionalLong at, Optional<Setback> setback) {
+    public record Search(OptionalLong at, int unread, Optional<Setback> setback) {
+        /** The pause lets the progress be drawn. It costs no time, because the request budget refills meanwhile. */
+        private static final Duration PAUSE = Duration.ofMillis(100);
+
+        /** Returns the wait of a turn or a roll that needs a complete search. */
+        public TurnMove.Wait awaited() {
+            return unread == 0
+                    ? TurnMove.Wait.NONE
+                    : new TurnMove.Wait("the search of the region", "load balancers left: " + unread, PAUSE);
+        }
+
         /** Returns true if a complete search began at this time or later. */
         public boolean isAfter(long time) {
             return at.stream().anyMatch(start -> start - time >= 0);

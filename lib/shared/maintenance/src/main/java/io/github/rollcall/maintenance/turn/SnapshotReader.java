@@ -48,6 +48,9 @@ public final class SnapshotReader {
     private static final int READS_PER_SECOND = 6;
     private static final int BURST = 24;
 
+    /** A longer search continues in the next round, so that it does not hold up other turns or a signal. */
+    private static final Duration SEARCH_PER_ROUND = Duration.ofSeconds(3);
+
     private final Balancers balancers;
     private final CordonStore store;
     private final Timeline time;
@@ -58,7 +61,7 @@ public final class SnapshotReader {
     private final Map<String, BalancerView> views = new HashMap<>();
     private final Map<String, InstanceCordons> hosts = new TreeMap<>();
     private final Deque<String> unsearched = new ArrayDeque<>();
-    private Search search = new Search(OptionalLong.empty(), Optional.empty());
+    private Search search = new Search(OptionalLong.empty(), 0, Optional.empty());
     private long searchStart;
     private Optional<Setback> ec2Setback = Optional.empty();
     private long confirmedAt;
@@ -117,12 +120,12 @@ public final class SnapshotReader {
             searchOthers(needs.balancers());
         } else {
             unsearched.clear();
-            search = new Search(search.at(), Optional.empty());
+            search = new Search(search.at(), 0, Optional.empty());
         }
         long at = isSearching ? time.nanoTime() : start;
         needs.balancers().forEach(key -> views.put(key, read(key, true)));
-        if (isSearching && search.setback().isEmpty()) {
-            search = new Search(OptionalLong.of(searchStart), Optional.empty());
+        if (isSearching && search.setback().isEmpty() && unsearched.isEmpty()) {
+            search = new Search(OptionalLong.of(searchStart), 0, Optional.empty());
         }
         return at;
     }
@@ -134,7 +137,8 @@ public final class SnapshotReader {
                 searchStart = time.nanoTime();
                 listRegion();
             }
-            for (; !unsearched.isEmpty(); unsearched.remove()) {
+            long start = time.nanoTime();
+            for (; !unsearched.isEmpty() && time.since(start).compareTo(SEARCH_PER_ROUND) < 0; unsearched.remove()) {
                 String key = unsearched.element();
                 if (!readAnyway.contains(key)) {
                     BalancerView view = read(key, false);
@@ -147,9 +151,9 @@ public final class SnapshotReader {
                     views.put(key, view);
                 }
             }
-            search = new Search(search.at(), Optional.empty());
+            search = new Search(search.at(), unsearched.size(), Optional.empty());
         } catch (RollcallException e) {
-            search = new Search(search.at(), Setback.after(search.setback(), e, time.nanoTime()));
+            search = new Search(search.at(), unsearched.size(), Setback.after(search.setback(), e, time.nanoTime()));
         }
     }
 

@@ -135,7 +135,8 @@ public final class TurnCall {
                     });
             TurnMove move = TurnPlanner.plan(turn(), view, new TurnOrder.Proceed(Set.of()));
             TurnPhase phase = move.next().orElse(move.turn().phase());
-            if (!(phase instanceof TurnPhase.Waiting) || !move.waiting().equals(TurnMove.Wait.NONE)) {
+            if (!(phase instanceof TurnPhase.Waiting)
+                    || !move.waiting().equals(view.search().awaited())) {
                 move.notes().stream().filter(TurnMove.Note::isWarning).forEach(services.progress()::note);
                 return new Preview(
                         move.turn().all().stream()
