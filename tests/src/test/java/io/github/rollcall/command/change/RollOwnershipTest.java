@@ -135,6 +135,28 @@ class RollOwnershipTest extends RollScene {
         assertAllServeWithoutTags();
     }
 
+    /** The roll wakes as its first turn ends. A colleague may be taking it for dead, and AWS would show that late. */
+    @Test
+    void noTurnBeginsWhileTheRollsCordonIsInDoubt() {
+        List<Long> wakings = new ArrayList<>();
+        aws.afterEachCall(call -> {
+            if (call.operation().equals("DescribeTargetHealth")
+                    && deployed.equals(List.of("i-1"))
+                    && web.state("i-1") == State.HEALTHY
+                    && wakings.isEmpty()) {
+                wakings.add(aws.elapsed().toSeconds() + 120);
+                suspend(120, () -> {});
+            }
+        });
+
+        ends(0, roll().clock(laptop::of).run("tg/web", "--only=i-1,i-2"));
+
+        assertThat(aws.calls("CreateTags"))
+                .filteredOn(call -> call.request().toString().contains("i-2"))
+                .first()
+                .matches(call -> call.time().toSeconds() >= wakings.getFirst() + 20);
+    }
+
     @Test
     void aPutBackThatAwsShowsLateIsSeenBeforeTheCommand() {
         aws.lag(Duration.ofSeconds(9));

@@ -926,4 +926,38 @@ class RollRulesTest extends RollScene {
 
         assertThat(ends(78, roll().run("tg/empty"))).contains("tg/empty has no members");
     }
+
+    @Test
+    void severalAddressesOfOneInstanceStayCordonedUntilTheirOwnCommandsEnd() {
+        List<String> addresses = List.of("10.0.1.1", "10.0.1.2", "10.0.1.3", "10.0.1.4");
+        Balancer pods = aws.ipTargetGroup("pods").with(addresses.toArray(String[]::new));
+        aws.instance("i-1").addresses(addresses.toArray(String[]::new));
+        List<Long> covered = new ArrayList<>();
+
+        ends(
+                0,
+                roll(
+                                id -> 100 * (1 + addresses.indexOf(id)),
+                                _ -> covered.add(addresses.stream()
+                                        .filter(id -> aws.instance("i-1").cordons().stream()
+                                                .anyMatch(cordon -> cordon.covers(Placement.inGroup("pods", id, 8080))))
+                                        .count()))
+                        .run("tg/pods", "--parallel=3"));
+
+        assertThat(covered).containsExactly(1L, 3L, 2L, 1L);
+        assertThat(addresses).map(pods::state).containsOnly(State.HEALTHY);
+        assertAllServeWithoutTags();
+    }
+
+    @Test
+    void aMissedRollIsNotRecordedInACordonOfSingleMembers() {
+        Cordon partial = Cordons.ofMembers(Placement.inGroup("web", "i-2", 8080));
+        aws.instance("i-2").cordon(partial);
+        web.deregister(member("i-2"));
+
+        ends(0, roll().run("tg/web"));
+
+        assertThat(deployed).containsExactly("i-1", "i-3", "i-4");
+        assertThat(aws.instance("i-2").cordons()).containsExactly(partial);
+    }
 }
