@@ -119,19 +119,28 @@ final class OptionalFeatures implements AutoCloseable {
 
     /** Starts a container with a label, and etcd-presence with announcements and DNS. Returns the container's ID. */
     String announce(String container) {
+        String id = runContainer(container, "alb/us-east-1/shop/multiple");
+        startEtcdPresence(container);
+        await().until(() ->
+                fleet.etcd.all("/rollcall/etcd-presence/").keySet().stream().anyMatch(key -> key.endsWith(id)));
+        return id;
+    }
+
+    /** Starts a container that announces itself in a folder of lbmanager. Returns the container's ID. */
+    String runContainer(String container, String folder) {
         DockerServer docker = DockerServer.shared();
-        docker.runContainer(container, "-p", "80", "--label", "rollcall.announce=alb/us-east-1/shop/multiple");
+        docker.runContainer(container, "-p", "80", "--label", "rollcall.announce=" + folder);
         cleanUp.push(() -> docker.docker("rm", "-f", container));
+        return docker.docker("inspect", "--format={{.Id}}", container).strip();
+    }
+
+    void startEtcdPresence(String container) {
         ToolRun daemon = fleet.tool("etcd-presence")
-                .env("DOCKER_HOST", docker.host())
+                .env("DOCKER_HOST", DockerServer.shared().host())
                 .args("--container", container, "--announce", "--dns", "svc.example.com")
                 .args("--instance-id", INSTANCE, "--host-ip", "10.0.0.7")
                 .start();
         cleanUp.push(fleet.stopperOf(daemon));
-        String id = docker.docker("inspect", "--format={{.Id}}", container).strip();
-        await().until(() ->
-                fleet.etcd.all("/rollcall/etcd-presence/").keySet().stream().anyMatch(key -> key.endsWith(id)));
-        return id;
     }
 
     /** Returns a group of one instance, on which nothing runs yet. */

@@ -95,6 +95,10 @@ class ReleaseRecorder {
             features.startLockedRun();
             new StoreSample(to.resolve("lock-store")).record(features.s3, features.bucket, "cron/jobs/locked/lock");
         }
+        try (Fleet fleet = new Fleet(tools::get, folder.resolve("starts"));
+                OptionalFeatures features = new OptionalFeatures(fleet)) {
+            recordReplacedStart(features, to);
+        }
         recordReplacement(tools.get("lbmanager"), to);
         recordCordons(tools, interfaces, folder, to);
         recordDnsChanges(tools.get("lbmanager"), to);
@@ -236,6 +240,25 @@ class ReleaseRecorder {
             await().until(() -> Files.exists(file));
             Files.copy(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
         }
+    }
+
+    /** A container has the traffic in class {@code single}, and then loses it to another instance. */
+    private static void recordReplacedStart(OptionalFeatures features, Path to) throws IOException {
+        String folder = "/lbManager/elb/us-east-1/shop/single/";
+        EtcdServer server = features.fleet.etcd;
+        features.runContainer(features.fleet.container, "elb/us-east-1/shop/single");
+        features.startEtcdPresence(features.fleet.container);
+        String own = await().until(() -> server.all(folder).keySet(), keys -> !keys.isEmpty())
+                .iterator()
+                .next();
+        try (EtcdConnection etcd = server.connect()) {
+            etcd.transaction().put(folder + "i-2", "").delete(own).commit();
+        }
+        Map<String, String> keys = new TreeMap<>(await().until(
+                        () -> server.all("/rollcall/etcd-presence/"),
+                        records -> records.toString().contains("\"replaced\":[\"" + own)));
+        keys.putAll(server.all(folder));
+        write(to.resolve("start-keys.json"), keys);
     }
 
     private static void recordFeatures(OptionalFeatures features, Interfaces interfaces, Path to) throws Exception {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -100,6 +101,35 @@ class StoredFeatureDataTest {
             assertThat(now).doesNotContainKey(journal);
             assertThat(shapes(now)).isEqualTo(shapes(stored));
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V9")
+    void aContainerThatWasReplacedDoesNotTakeTheTrafficAgain(Format format) throws IOException {
+        assumeTrue(DockerServer.whyNot() == null, DockerServer.whyNot());
+        String id = features.runContainer(fleet.container, "elb/us-east-1/shop/single");
+        Instant started = Instant.parse(DockerServer.shared()
+                .docker("inspect", "--format={{.State.StartedAt}}", id)
+                .strip());
+        Map<String, String> stored = new TreeMap<>();
+        strings(json(format, "start-keys.json"))
+                .forEach((key, value) -> stored.put(
+                        key.replaceFirst("[0-9a-f]{64}$", id),
+                        value.replaceFirst("(?<=\"started\":\")[^\"]+", started.toString())));
+        String record = stored.keySet().stream()
+                .filter(key -> key.endsWith("/starts/" + id))
+                .findFirst()
+                .orElseThrow();
+        stored.forEach(fleet.etcd::put);
+
+        features.startEtcdPresence(fleet.container);
+
+        // The record gets a lease when the tool has decided about the container.
+        try (EtcdConnection etcd = fleet.etcd.connect()) {
+            await().until(() -> etcd.all(record).stream().anyMatch(entry -> entry.lease() != 0));
+        }
+        assertThat(fleet.etcd.all("/")).containsAllEntriesOf(stored);
+        assertThat(fleet.etcd.all("/lbManager/")).containsOnlyKeys("/lbManager/elb/us-east-1/shop/single/i-2");
     }
 
     /** Returns the keys and values without the IDs and the ports that Docker chooses. */
