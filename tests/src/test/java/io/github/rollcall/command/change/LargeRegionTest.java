@@ -80,4 +80,13 @@ class LargeRegionTest extends RollScene {
 
         assertThat(states).containsExactly(State.ABSENT, State.ABSENT);
     }
+
+    @Test
+    void aRollThatIsThrottledInItsFirstSearchWaits() {
+        after(10, () -> aws.throttle("DescribeTargetHealth", Duration.ofSeconds(30)));
+
+        ends(0, roll().run("asg/web", "--only=i-1"));
+
+        assertThat(deployed).containsExactly("i-1");
+    }
 }

@@ -103,13 +103,16 @@ public final class SnapshotReader {
             try {
                 known = balancers.named(key);
             } catch (RollcallException e) {
-                throw AwsErrors.isNotFound(e)
-                        ? e
-                        : new RollcallException(e.exit(), key + " cannot be looked up: " + e.getMessage(), e);
+                throw AwsErrors.isNotFound(e) ? e : about(key + " cannot be looked up", e);
             }
             places.put(key, known);
         }
         return known;
+    }
+
+    /** Adds a subject to a failure. The cause stays the error of AWS, whose code decides whether and when a request is repeated. */
+    private static RollcallException about(String subject, RollcallException failure) {
+        return new RollcallException(failure.exit(), subject + ": " + failure.getMessage(), failure.getCause());
     }
 
     /** Reads the load balancers of a round, and returns the time at which that began. */
@@ -143,10 +146,7 @@ public final class SnapshotReader {
                 if (!readAnyway.contains(key)) {
                     BalancerView view = read(key, false);
                     if (view instanceof BalancerView.Unreadable(Setback setback)) {
-                        throw new RollcallException(
-                                setback.error().exit(),
-                                key + ": " + setback.error().getMessage(),
-                                setback.error());
+                        throw about(key, setback.error());
                     }
                     views.put(key, view);
                 }
