@@ -467,13 +467,19 @@ class FleetCommandsTest {
     }
 
     @Test
-    void aDryRunSearchesAllOfALargeRegion() {
+    void aDryRunReportsItsSearchOfALargeRegionAndOutlastsThrottling() {
         IntStream.range(0, 100).forEach(n -> aws.targetGroup("x%03d".formatted(n)));
         aws.targetGroup("z").with("i-1", "i-2");
 
-        exits(0, commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE), "--dry-run");
-        assertThat(printed()).contains("drain tg/z i-1:8080");
-        exits(0, roll("web", "true"), "--dry-run");
-        assertThat(printed()).contains("  drain tg/z i-1:8080");
+        for (ToIntFunction<FleetCommands> command : List.<ToIntFunction<FleetCommands>>of(
+                commands -> commands.takeOut(List.of("web-1"), "", false, NO_STORE), roll("web", "true"))) {
+            world.simulation.after(
+                    Duration.ofSeconds(5), () -> aws.throttle("DescribeTargetHealth", Duration.ofSeconds(30)));
+
+            assertThat(exits(0, command, "--dry-run")).contains("waiting for the search of the region");
+
+            assertThat(printed()).map(String::strip).contains("drain tg/z i-1:8080");
+        }
+        assertOnlyReads();
     }
 }

@@ -40,7 +40,7 @@ final class RollDisplay extends WaitDisplay implements RollProgress {
     private final Set<String> announced = new HashSet<>();
     private Optional<RollOutline> outline = Optional.empty();
     private Consumer<RollOutline> onStart = _ -> {};
-    private String headline = "";
+    private String headline;
     private int hosts;
     private int turns;
 
@@ -49,6 +49,7 @@ final class RollDisplay extends WaitDisplay implements RollProgress {
         this.terms = terms;
         this.time = time;
         log = Log.of(terms.fleet());
+        headline = terms.fleet();
         start = time.nanoTime();
     }
 

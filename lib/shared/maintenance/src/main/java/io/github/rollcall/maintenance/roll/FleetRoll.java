@@ -75,9 +75,9 @@ public final class FleetRoll {
     public RollOutline preview() {
         while (true) {
             FleetView fleet = reader.read();
-            fleet.setback().ifPresent(setback -> {
-                throw setback.error();
-            });
+            if (loop.pauseIfUnread(terms.key(), fleet.region(), fleet.setback(), terms.timeout())) {
+                continue;
+            }
             RollPlan plan = RollPlanner.plan(terms, memory, List.of(), fleet);
             if (plan.outline().isPresent()) {
                 return plan.outline().get();

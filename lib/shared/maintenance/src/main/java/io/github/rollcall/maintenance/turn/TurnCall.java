@@ -125,18 +125,17 @@ public final class TurnCall {
         while (true) {
             ReadNeeds needs = loop.needs();
             RegionSnapshot view = loop.read(needs, () -> needs);
-            Stream.concat(
+            Optional<Setback> setback = Stream.concat(
                             Stream.of(view.ec2Setback(), view.search().setback()),
                             needs.balancers().stream().map(view::setback))
                     .flatMap(Optional::stream)
-                    .findFirst()
-                    .ifPresent(setback -> {
-                        throw setback.error();
-                    });
+                    .findFirst();
+            if (loop.pauseIfUnread(turn().name(), view, setback, terms.timeout())) {
+                continue;
+            }
             TurnMove move = TurnPlanner.plan(turn(), view, new TurnOrder.Proceed(Set.of()));
             TurnPhase phase = move.next().orElse(move.turn().phase());
-            if (!(phase instanceof TurnPhase.Waiting)
-                    || !move.waiting().equals(view.search().awaited())) {
+            if (!(phase instanceof TurnPhase.Waiting) || !move.waiting().equals(TurnMove.Wait.NONE)) {
                 move.notes().stream().filter(TurnMove.Note::isWarning).forEach(services.progress()::note);
                 return new Preview(
                         move.turn().all().stream()

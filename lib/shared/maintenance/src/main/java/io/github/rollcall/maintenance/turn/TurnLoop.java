@@ -224,6 +224,28 @@ public final class TurnLoop {
         }
     }
 
+    /**
+     * Lets a dry run wait while the region is being searched, or while AWS throttles its requests.
+     *
+     * @return true if the dry run must read again
+     * @throws RollcallException if the round has failed for any other reason
+     */
+    public boolean pauseIfUnread(String name, RegionSnapshot view, Optional<Setback> setback, Duration timeout) {
+        Optional<Wait> wait = setback.isPresent()
+                ? setback.filter(one -> AwsErrors.isThrottling(one.error()) && !one.isFinal(view.at(), timeout))
+                        .map(MoveDraft::retrying)
+                : Optional.of(view.search().awaited()).filter(_ -> view.search().unread() > 0);
+        if (wait.isPresent()) {
+            pause(Map.of(name, wait.get()));
+            return true;
+        }
+        services.progress().show(List.of());
+        if (setback.isPresent()) {
+            throw setback.get().error();
+        }
+        return false;
+    }
+
     private void announce(String name, Wait wait) {
         Status known = statuses.get(name);
         if (wait.subject().isEmpty()) {
