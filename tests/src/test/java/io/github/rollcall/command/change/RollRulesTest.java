@@ -91,6 +91,18 @@ class RollRulesTest extends RollScene {
     }
 
     @Test
+    void aRollOfAnAddressNamesAStrangerWithThatAddressAndPort() {
+        aws.ipTargetGroup("peers").outsideVpc("10.9.0.5").with("10.9.0.5", "10.0.0.2");
+        aws.instance("i-9").addresses("10.9.0.5").inVpc("vpc-peered");
+        Balancer local = aws.ipTargetGroup("local").with("10.9.0.5", "10.0.0.2");
+        local.register(new Member("10.9.0.5", 9090));
+
+        assertThat(ends(0, roll().run("tg/peers", "--only=10.9.0.5")))
+                .containsPattern("tg/local: warning: has an address of i-9, .* member=10.9.0.5:8080")
+                .doesNotContain("9090");
+    }
+
+    @Test
     void hostsThatAreStartingStoppedInStandbyOrLeavingGetNoTurn() {
         web.with("i-5", "i-6");
         aws.instance("i-1").state("stopped");

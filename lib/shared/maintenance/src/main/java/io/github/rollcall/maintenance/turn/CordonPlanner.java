@@ -326,13 +326,15 @@ final class CordonPlanner {
                         "belongs to no instance of this region, so no cordon records it for other scripts and tools");
             }
         }
-        if (own.coversInstance()) {
-            view.strangersOf(host)
-                    .forEach(row -> draft.warn(
-                            row.placement(),
-                            "has an address of " + host.id()
-                                    + ", but in another VPC, so it may be another host and stays registered"));
-        }
+        view.strangersOf(host).stream()
+                .map(RegionSnapshot.Row::placement)
+                .filter(stranger -> own.coversInstance()
+                        || draft.turn.on(host.id()).stream()
+                                .anyMatch(member -> member.placement().member().equals(stranger.member())))
+                .forEach(stranger -> draft.warn(
+                        stranger,
+                        "has an address of " + host.id()
+                                + ", but in another VPC, so it may be another host and stays registered"));
         takenOver(host.id(), own)
                 .filter(other -> view.run(other) == Run.ABANDONED
                         && (other.coversInstance() || !other.members().isEmpty()))
