@@ -96,6 +96,26 @@ class TargetGroupClientTest {
     }
 
     @Test
+    void anAddressOutsideTheVpcReturnsToItsZone() {
+        aws.answer(
+                HEALTH,
+                ALWAYS,
+                AwsProxy.targetHealth(MEMBER.id(), 80, "healthy", "", "")
+                        .replace("</Port>", "</Port><AvailabilityZone>eu-west-1b</AvailabilityZone>"));
+        aws.error("RegisterTargets", 1, 400, "ValidationError", "You must specify an Availability Zone");
+        aws.answer(
+                "RegisterTargets with AvailabilityZone",
+                ALWAYS,
+                "<RegisterTargetsResponse><RegisterTargetsResult/></RegisterTargetsResponse>");
+        TargetGroupClient group = group(TargetGroupIpAddressTypeEnum.IPV4);
+        group.health();
+
+        group.register(List.of(MEMBER));
+
+        assertThat(aws.bodies("RegisterTargets")).last().asString().contains("AvailabilityZone=eu-west-1b");
+    }
+
+    @Test
     void listingAllMembersSendsNoEmptyFilter() {
         aws.answer(HEALTH, ALWAYS, AwsProxy.targetHealth(MEMBER.id(), 80, "healthy", "", ""));
 

@@ -339,9 +339,11 @@ public final class TargetGroupClient implements LoadBalancer {
     @Override
     public void register(List<Member> members) {
         if (!tryRegister(members, member -> isOutside(member) ? EVERYWHERE : null)) {
-            register(members, member -> EVERYWHERE);
+            // An address outside the VPC can be limited to one zone.
+            Function<Member, String> zone = member -> Objects.requireNonNullElse(listedZone(member), EVERYWHERE);
+            register(members, zone);
             // AWS may not list them yet when they are deregistered.
-            members.forEach(member -> zones.put(zoneKey(member), EVERYWHERE));
+            members.forEach(member -> zones.put(zoneKey(member), zone.apply(member)));
         }
     }
 
