@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.aws.Balancer.State;
 import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.maintenance.roll.RollWork;
 import io.github.rollcall.script.SimulatedScripts;
 import io.github.rollcall.script.SimulatedScripts.Result;
 import io.github.rollcall.tool.RollcallException;
@@ -135,26 +136,18 @@ class RollOwnershipTest extends RollScene {
         assertAllServeWithoutTags();
     }
 
-    /** The roll wakes as its first turn ends. A colleague may be taking it for dead, and AWS would show that late. */
+    /** The roll sleeps between two turns. A colleague may be taking it for dead, and AWS would show that late. */
     @Test
     void noTurnBeginsWhileTheRollsCordonIsInDoubt() {
-        List<Long> wakings = new ArrayList<>();
-        aws.afterEachCall(call -> {
-            if (call.operation().equals("DescribeTargetHealth")
-                    && deployed.equals(List.of("i-1"))
-                    && web.state("i-1") == State.HEALTHY
-                    && wakings.isEmpty()) {
-                wakings.add(aws.elapsed().toSeconds() + 120);
-                suspend(120, () -> {});
-            }
-        });
+        List<RollWork.JobRun> jobs = new ArrayList<>(List.of(new RollWork.JobRun("i-2", "1", "report")));
+        after(180, () -> suspend(120, jobs::clear));
 
-        ends(0, roll().clock(laptop::of).run("tg/web", "--only=i-1,i-2"));
+        ends(0, roll().jobs(() -> List.copyOf(jobs)).clock(laptop::of).run("tg/web", "--only=i-1,i-2"));
 
         assertThat(aws.calls("CreateTags"))
                 .filteredOn(call -> call.request().toString().contains("i-2"))
                 .first()
-                .matches(call -> call.time().toSeconds() >= wakings.getFirst() + 20);
+                .matches(call -> call.time().toSeconds() >= 180 + 120 + 20);
     }
 
     @Test
