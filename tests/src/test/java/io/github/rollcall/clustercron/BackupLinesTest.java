@@ -40,7 +40,7 @@ class BackupLinesTest {
     private void verify(String text) throws IOException {
         List<String> commands = COMMAND.matcher(text)
                 .results()
-                .map(found -> found.group().replace(" /backup/", " " + folder + "/"))
+                .map(found -> found.group().replaceAll("(?<= )(/backup/|(?=db\\.gz))", folder + "/"))
                 .toList();
         assertThat(commands).isNotEmpty();
         Programs.write(folder.resolve("dump"), "#!/bin/sh\necho $1\n[ $1 = complete ]\n");
