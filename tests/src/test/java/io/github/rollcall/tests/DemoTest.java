@@ -72,7 +72,9 @@ class DemoTest {
 
     @Test
     void everyPartShowsWhatTheServersHave(@TempDir Path bin) throws IOException {
+        // Linux shares the processors between sessions. In the tests' session, a tool can be too slow for etcd's timeout.
         demo = ToolRunner.tool("demo")
+                .under("setsid")
                 .env("PATH", pathOfQuickTools(bin))
                 .args("--step", "--stay")
                 .startWithOpenInput();
