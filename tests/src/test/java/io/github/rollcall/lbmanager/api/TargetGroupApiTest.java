@@ -6,6 +6,7 @@ import static io.github.rollcall.lbmanager.api.LoadBalancerId.Kind.ALB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.rollcall.harness.Moto;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.ExitCode;
@@ -13,6 +14,8 @@ import io.github.rollcall.tool.RollcallException;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
@@ -23,10 +26,23 @@ class TargetGroupApiTest extends LoadBalancerApiScene {
     private static final String REGISTER = "RegisterTargets";
     private static final String DEREGISTER = "DeregisterTargets";
 
+    /** moto compares each new target with all instances, so the shared server can time out on 200 targets. */
+    @AutoClose
+    private static Moto own;
+
     private final LoadBalancerId api = name(ALB, moto.targetGroup(TargetTypeEnum.IP));
     private final LoadBalancerApi alb = balancers(ALB);
 
     private final String caller = Thread.currentThread().getName();
+
+    TargetGroupApiTest() {
+        super(own);
+    }
+
+    @BeforeAll
+    static void start() {
+        own = Moto.start();
+    }
 
     private static Set<Member> many(int count) {
         return members(IntStream.range(0, count)
