@@ -72,7 +72,7 @@ class DemoTest {
 
     @Test
     void everyPartShowsWhatTheServersHave(@TempDir Path bin) throws IOException {
-        // Linux shares the processors between sessions. In the tests' session, a tool can be too slow for etcd's timeout.
+        // Linux shares the processors between sessions. In the tests' session, etcd's requests can time out.
         demo = ToolRunner.tool("demo")
                 .under("setsid")
                 .env("PATH", pathOfQuickTools(bin))
