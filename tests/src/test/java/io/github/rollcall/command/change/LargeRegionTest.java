@@ -89,4 +89,16 @@ class LargeRegionTest extends RollScene {
 
         assertThat(deployed).containsExactly("i-1");
     }
+
+    /** The failures are closer together than a search lasts, and end after an hour. */
+    @Test
+    void failedReadsOfTheFleetDoNotRestartTheSearch() {
+        IntStream.iterate(70, at -> at < 3_600, at -> at + 30)
+                .forEach(at ->
+                        after(at, () -> aws.fail("DescribeTargetHealth", "ServiceUnavailable", Duration.ofSeconds(8))));
+
+        ends(0, roll().run("tg/web", "--only=i-1"));
+
+        assertThat(aws.elapsed()).isLessThan(Duration.ofMinutes(10));
+    }
 }

@@ -45,6 +45,7 @@ public final class DrainPlanner {
     private final CordonPlanner cordons;
     private final LastMemberGuard guard;
     private final List<Wait> waits = new ArrayList<>();
+    private final List<Wait> retries = new ArrayList<>();
     private final List<RollcallException> problems = new ArrayList<>();
     private final List<TurnMember> due = new ArrayList<>();
 
@@ -121,7 +122,10 @@ public final class DrainPlanner {
         }
         LastMemberGuard.untilConfirmed(view, drain.partners())
                 .ifPresent(left -> waits.add(new Wait("the drain", "", left)));
-        keep(new TurnPhase.Draining(drain));
+        // A failed read does not undo a finished drain. The search would start over, and might never end.
+        boolean isStillDrained =
+                draft.turn.phase() instanceof TurnPhase.Drained && due.isEmpty() && waits.equals(retries);
+        keep(isStillDrained ? new TurnPhase.Drained(drain) : new TurnPhase.Draining(drain));
         return due.isEmpty() ? draft.waitFor(nextWait()) : deregister(drain);
     }
 
@@ -174,7 +178,8 @@ public final class DrainPlanner {
             if (draft.isFinal(setback)) {
                 problems.add(MoveDraft.because(member + " is not known to be drained", setback));
             } else {
-                waits.add(MoveDraft.retrying(setback));
+                retries.add(MoveDraft.retrying(setback));
+                waits.add(retries.getLast());
             }
         } else if (member.progress() instanceof Deregistered last) {
             follow(member, last, view.listed(member.placement().balancer()).orElseThrow());
